@@ -54,7 +54,7 @@ def refusal(version: str, current: str, changed: str) -> str:
         return f"Say a version after {current}: make release version={major}.{minor + 1}.0"
     if changed:
         return f"Commit or remove what is not committed, or it becomes part of it:\n{changed}"
-    return "" if postgres.available() else f"{postgres.MISSING}: a release keeps its backup too."
+    return "" if postgres.is_available() else f"{postgres.MISSING}: a release keeps its backup too."
 
 
 def following(releases: Path) -> int:

@@ -86,12 +86,12 @@ def pytest_terminal_summary(terminalreporter: Any) -> None:
         reason = crash.message.partition("\n")[0] if crash else "see -rR"
         terminalreporter.write_line(f"FAILED, TRIED AGAIN: {report.nodeid}: {reason}")
     skipped = terminalreporter.stats.get("skipped", [])
-    reasons = Counter(_reason(report) for report in skipped)
+    reasons = Counter(_get_skip_reason(report) for report in skipped)
     for reason, number in sorted(reasons.items()):
         terminalreporter.write_line(f"SKIPPED, NOT PASSED: {number} tests: {reason}")
 
 
-def _reason(report: Any) -> str:
+def _get_skip_reason(report: Any) -> str:
     reason = report.longrepr[2] if isinstance(report.longrepr, tuple) else str(report.longrepr)
     return reason.removeprefix("Skipped: ")
 
@@ -112,27 +112,27 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     if "database_kind" in metafunc.fixturenames:
         kinds = [
             pytest.param(kind, marks=pytest.mark.postgres) if kind == "postgresql" else kind
-            for kind in _databases(metafunc)
+            for kind in _select_databases(metafunc)
         ]
         metafunc.parametrize("database_kind", kinds, scope="session")
 
 
-def _databases(metafunc: pytest.Metafunc) -> tuple[str, ...]:
+def _select_databases(metafunc: pytest.Metafunc) -> tuple[str, ...]:
     """Every test runs on SQLite. A quarter, and all about databases, also run on PostgreSQL.
 
     The quarter is chosen by name, so it is always the same. A test that needs another program is
     slow, and runs on one of the two.
     """
     folders = metafunc.definition.path.relative_to(Path(__file__).parent).parts
-    chosen = metafunc.config.getoption("--databases")
+    option = metafunc.config.getoption("--databases")
     if "integration" not in folders or metafunc.definition.get_closest_marker("sqlite_only"):
         return ("sqlite",)
-    if chosen in {"sqlite", "postgresql"}:
-        return (chosen,)
-    asks = "database_kind" in signature(metafunc.function).parameters
+    if option in {"sqlite", "postgresql"}:
+        return (option,)
+    uses_database_kind = "database_kind" in signature(metafunc.function).parameters
     marked = metafunc.definition.get_closest_marker("both_databases") is not None
     about_databases = folders[1] == "kernel" and folders[2] != "http"
-    if chosen == "both" or asks or marked or about_databases:
+    if option == "both" or uses_database_kind or marked or about_databases:
         return ("sqlite", "postgresql")
     if crc32(metafunc.function.__name__.encode()) % 4 != 1:
         return ("sqlite",)
@@ -159,14 +159,14 @@ def prepared_postgresql() -> Iterator[TestDatabase]:
 @pytest.fixture(scope="session")
 def shared_database(database_kind: str, request: pytest.FixtureRequest) -> TestDatabase:
     """The database of the kind that this test runs on."""
-    found: TestDatabase = request.getfixturevalue(f"prepared_{database_kind}")
-    return found
+    test_database: TestDatabase = request.getfixturevalue(f"prepared_{database_kind}")
+    return test_database
 
 
-def settings_for(url: str, folder: Path, **values: Any) -> Settings:
-    """Return settings for tests; ``values`` override."""
+def build_settings(url: str, folder: Path, **overrides: Any) -> Settings:
+    """Return settings for tests; ``overrides`` override."""
     defaults = {"database_url": url, "secret_key": SECRET, "storage_dir": folder / "files"}
-    return Settings(**{**defaults, **values})
+    return Settings(**{**defaults, **overrides})
 
 
 @pytest.fixture
@@ -192,13 +192,13 @@ def shared_app(
 ) -> Iterator[Flask]:
     """One application per worker process and kind of database: templates compile once."""
     folder = tmp_path_factory.mktemp(shared_database.kind)
-    app = create_app(settings_for(shared_database.url, folder))
-    prepare(app)
+    app = create_app(build_settings(shared_database.url, folder))
+    prepare_app(app)
     yield app
     app.extensions["engine"].dispose()
 
 
-def prepare(app: Flask) -> None:
+def prepare_app(app: Flask) -> None:
     """Make an application ready for HtmlClient and ``sign_in``."""
     app.testing = True
     app.jinja_env.bytecode_cache = FileSystemBytecodeCache(os.environ[postgres.RUN_DIRECTORY])
@@ -211,7 +211,7 @@ def prepare(app: Flask) -> None:
 def app(shared_app: Flask, shared_database: TestDatabase) -> Iterator[Flask]:
     """The application with a clean database and an empty storage."""
     shared_database.clean_for(shared_app.extensions["engine"])
-    kept.begin(shared_app)
+    kept.start_history(shared_app)
     settings: Settings = shared_app.extensions["settings"]
     shutil.rmtree(settings.storage_dir.parent, ignore_errors=True)
     settings.storage_dir.mkdir(parents=True)
@@ -227,10 +227,10 @@ def make_app(shared_database: TestDatabase, tmp_path: Path) -> Iterator[Callable
     with ExitStack() as stack:
 
         def make(**values: Any) -> Flask:
-            made = create_app(settings_for(shared_database.url, tmp_path, **values))
-            prepare(made)
-            stack.callback(made.extensions["engine"].dispose)
-            return made
+            new_app = create_app(build_settings(shared_database.url, tmp_path, **values))
+            prepare_app(new_app)
+            stack.callback(new_app.extensions["engine"].dispose)
+            return new_app
 
         yield make
 
@@ -248,21 +248,21 @@ def db_session(app: Flask) -> Iterator[Session]:
 @pytest.fixture
 def client(app: Flask, db_session: Session) -> HtmlClient:
     """A browser without a login."""
-    return browser_of(app, db_session)
+    return create_client(app, db_session)
 
 
 @pytest.fixture
 def new_client(app: Flask, db_session: Session) -> Callable[[], HtmlClient]:
     """Make one more browser, for another person."""
-    return lambda: browser_of(app, db_session)
+    return lambda: create_client(app, db_session)
 
 
-def browser_of(app: Flask, session: Session) -> HtmlClient:
+def create_client(app: Flask, session: Session) -> HtmlClient:
     """Return a client that commits the test's session before each request."""
-    made = app.test_client()
-    assert isinstance(made, HtmlClient)
-    made.prepared = lambda: session
-    return made
+    client = app.test_client()
+    assert isinstance(client, HtmlClient)
+    client.prepared = lambda: session
+    return client
 
 
 SignIn = Callable[..., Actor]
@@ -272,10 +272,10 @@ SignIn = Callable[..., Actor]
 def sign_in(db_session: Session) -> SignIn:
     """``sign_in(client, Role.CHAIR)``, or a User, or an Actor: returns the actor."""
 
-    def do(client: HtmlClient, who: Any = Role.DIRECTOR) -> Actor:
+    def sign_in_client(client: HtmlClient, who: Any = Role.DIRECTOR) -> Actor:
         return people.sign_in(db_session, client, who)
 
-    return do
+    return sign_in_client
 
 
 class Clock:
@@ -304,9 +304,9 @@ class Clock:
 def clock() -> Iterator[Clock]:
     """The clock, stopped at noon on 2017-02-15; ``clock.stop(...)`` and ``clock.move(days=1)``."""
     with ExitStack() as stack:
-        hand = Clock(stack)
-        hand.stop(NOON)
-        yield hand
+        test_clock = Clock(stack)
+        test_clock.stop(NOON)
+        yield test_clock
 
 
 @pytest.fixture
@@ -318,7 +318,7 @@ def counting(app: Flask, db_session: Session) -> Callable[[], AbstractContextMan
 
     def begin() -> AbstractContextManager[list[str]]:
         db_session.commit()
-        return statements.counted(app.extensions["engine"])
+        return statements.record_statements(app.extensions["engine"])
 
     return begin
 

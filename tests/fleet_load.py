@@ -130,8 +130,8 @@ def _measure_cpu_percent(pid: int, seconds: float) -> float:
     return 100 * (_processor_seconds(pid) - before) / seconds
 
 
-def _report(what: str, value: float, limit: float, note: str = "") -> bool:
-    click.echo(f"{what}: {value:.2f} (limit {limit}): {'yes' if value <= limit else 'NO'}. {note}")
+def _report(label: str, value: float, limit: float, note: str = "") -> bool:
+    click.echo(f"{label}: {value:.2f} (limit {limit}): {'yes' if value <= limit else 'NO'}. {note}")
     return value <= limit
 
 
@@ -167,15 +167,15 @@ def measure(folder: Path, count: int) -> bool:
                 director.request(path)
         for director in directors:  # some have been idle long enough to lose their connection
             director.request(meeting)
-        chance = random.Random(1)
+        rng = random.Random(1)
         pairs = [
-            (lone.time_page(meeting), chance.choice(directors).time_page(meeting))
+            (lone.time_page(meeting), rng.choice(directors).time_page(meeting))
             for _ in range(SAMPLES)
         ]
         alone, together = (statistics.quantiles(ms, n=20)[-1] for ms in zip(*pairs, strict=True))
         follow_up = _measure_cpu_percent(background.pid, FOLLOW_UP_SECONDS)
         idle = _measure_cpu_percent(background.pid, LONGEST_REST)
-        web_gb = max(map(_peak_gb, descendants.children(web.pid)))
+        web_gb = max(map(_peak_gb, descendants.list_children(web.pid)))
         times = f"{together:.1f} ms against {alone:.1f} ms alone."
         follow_up_note = f"{follow_up:.1f} % in the {FOLLOW_UP_SECONDS:.0f} s after the last page."
         verdicts = [

@@ -125,7 +125,7 @@ def _templates_named(path: Path) -> Iterator[tuple[int, str]]:
     }
     for node in ast.walk(tree):
         if isinstance(node, ast.JoinedStr):
-            parts = [p.value if isinstance(p, ast.Constant) else "{}" for p in node.values]
+            parts = [part.value if isinstance(part, ast.Constant) else "{}" for part in node.values]
             text = "".join(str(part) for part in parts)
         elif isinstance(node, ast.Constant) and isinstance(node.value, str):
             text = "" if id(node) in inside else node.value
@@ -250,12 +250,12 @@ def _with_parents(name: str) -> Iterator[str]:
 
 
 def _reachable(graph: dict[str, set[str]], start: str) -> set[str]:
-    seen, pending = set(), [start]
+    visited, pending = set(), [start]
     while pending:
-        unseen = graph[pending.pop()] - seen
-        seen |= unseen
-        pending += unseen
-    return seen
+        unvisited = graph[pending.pop()] - visited
+        visited |= unvisited
+        pending += unvisited
+    return visited
 
 
 def users_of_devtools(root: Path = ROOT) -> list[str]:
@@ -286,8 +286,8 @@ def _rows_in(function: ast.AST) -> Iterator[ast.expr]:
     """Yield the assignment and loop targets that receive one row of a query result."""
     results = set()
     for node in ast.walk(function):
-        if isinstance(node, ast.Assign) and _ASKING.match(asked := ast.unparse(node.value)):
-            if asked.endswith((".first()", ".one()", ".one_or_none()")):
+        if isinstance(node, ast.Assign) and _ASKING.match(expression := ast.unparse(node.value)):
+            if expression.endswith((".first()", ".one()", ".one_or_none()")):
                 yield node.targets[0]
             else:
                 results.add(ast.unparse(node.targets[0]))
@@ -326,25 +326,25 @@ def inline(root: Path = ROOT) -> list[str]:
 
 def codes_in(root: Path = ROOT) -> dict[str, str]:
     """Map each raised error code to the first file and line that raises it."""
-    found: dict[str, str] = {}
+    location_by_code: dict[str, str] = {}
     for path in sorted((root / "app").rglob("*.py")):
         for call in _calls(path, *CODED_ERRORS):
             for code in _literals(call.args[0] if call.args else None):
-                found.setdefault(code, f"{path.relative_to(root)}:{call.lineno}")
-    return found
+                location_by_code.setdefault(code, f"{path.relative_to(root)}:{call.lineno}")
+    return location_by_code
 
 
-def named_rules(root: Path, folder: str, known: set[str]) -> dict[str, list[str]]:
+def named_rules(root: Path, folder: str, known_ids: set[str]) -> dict[str, list[str]]:
     """Map each rule id cited in the folder's files to the files that cite it."""
-    names = "|".join(sorted((re.escape(k) for k in known), key=len, reverse=True))
+    names = "|".join(sorted((re.escape(rule_id) for rule_id in known_ids), key=len, reverse=True))
     pattern = re.compile(rf"(?<![\w])(?:rules?[ _])?({names})(?![\w])", re.IGNORECASE)
-    found: dict[str, list[str]] = {}
+    paths_by_rule_id: dict[str, list[str]] = {}
     for path in sorted((root / folder).rglob("*.py")):
         for line in path.read_text().splitlines():
             if "rule" in line.lower():
                 for name in _ids(line, pattern):
-                    found.setdefault(name, []).append(str(path.relative_to(root)))
-    return found
+                    paths_by_rule_id.setdefault(name, []).append(str(path.relative_to(root)))
+    return paths_by_rule_id
 
 
 def _ids(line: str, pattern: re.Pattern[str]) -> Iterator[str]:
@@ -364,10 +364,10 @@ def _lines_with(pattern: re.Pattern[str], root: Path, *folders: str) -> list[str
     ]
 
 
-def _tree(path: Path, *sought: str) -> ast.Module:
+def _tree(path: Path, *keywords: str) -> ast.Module:
     """Parse a file; for speed, treat it as empty if it contains none of the keywords."""
     text = path.read_text()
-    return ast.parse(text if not sought or any(word in text for word in sought) else "")
+    return ast.parse(text if not keywords or any(word in text for word in keywords) else "")
 
 
 def _calls(path: Path, *names: str) -> Iterator[ast.Call]:
@@ -382,9 +382,9 @@ def _literals(node: ast.expr | None) -> list[str]:
     return [node.value] if isinstance(node, ast.Constant) and isinstance(node.value, str) else []
 
 
-def _imports(path: Path, *sought: str) -> Iterator[tuple[int, str]]:
+def _imports(path: Path, *keywords: str) -> Iterator[tuple[int, str]]:
     """Yield what a file imports when it runs, with line numbers."""
-    for node in _running(_tree(path, *sought)):
+    for node in _running(_tree(path, *keywords)):
         if isinstance(node, ast.Import):
             yield from ((node.lineno, alias.name) for alias in node.names)
         elif isinstance(node, ast.ImportFrom) and node.module:
@@ -396,8 +396,10 @@ def _running(node: ast.AST) -> Iterator[ast.AST]:
     """Walk the statements, skipping ``if TYPE_CHECKING`` blocks."""
     yield node
     for child in ast.iter_child_nodes(node):
-        typing = isinstance(child, ast.If) and getattr(child.test, "id", "") == "TYPE_CHECKING"
-        if not (typing or isinstance(child, ast.expr)):
+        is_type_checking = (
+            isinstance(child, ast.If) and getattr(child.test, "id", "") == "TYPE_CHECKING"
+        )
+        if not (is_type_checking or isinstance(child, ast.expr)):
             yield from _running(child)
 
 

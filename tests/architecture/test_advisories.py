@@ -17,7 +17,7 @@ from app.config import ROOT
         (lambda count: [], 2),
     ],
 )
-def test_the_exit_status_tells_clean_from_vulnerable_from_unchecked(answer, status, capsys):
+def test_exit_status_distinguishes_clean_vulnerable_and_unchecked(answer, status, capsys):
     main, names = runpy.run_path(str(ROOT / "scripts" / "advisories.py"))["main"], []
 
     def respond(request, timeout):

@@ -22,16 +22,22 @@ from tests.architecture import shape
 def endpoints_without_permission(app: Flask) -> list[str]:
     """List the endpoints that declare no permission."""
     rules = {rule.endpoint for rule in app.url_map.iter_rules()} - {"static"}
-    return sorted(e for e in rules if not hasattr(app.view_functions[e], "permission"))
+    return sorted(
+        endpoint for endpoint in rules if not hasattr(app.view_functions[endpoint], "permission")
+    )
 
 
-def test_a_form_that_is_filled_from_what_is_stored_carries_a_version(app: Flask) -> None:
+def test_every_prefilled_form_has_a_version_field(app: Flask) -> None:
     """Otherwise a stale page would overwrite what somebody else has saved (ADR 50)."""
     unguarded = []
     for name, module in list(sys.modules.items()):
         source = inspect.getsource(module) if name.startswith("app.") else ""
-        filled = re.findall(r"([\w.]+Form)\(\s*obj=", source)
-        unguarded += [one for one in filled if not hasattr(attrgetter(one)(module), "version")]
+        prefilled_forms = re.findall(r"([\w.]+Form)\(\s*obj=", source)
+        unguarded += [
+            form_name
+            for form_name in prefilled_forms
+            if not hasattr(attrgetter(form_name)(module), "version")
+        ]
     assert unguarded == []
 
 
@@ -68,11 +74,11 @@ def codes_without_sentence(root: Path) -> dict[str, str]:
     return {code: codes[code] for code in sorted(codes.keys() - known_codes())}
 
 
-def test_every_raised_code_has_a_swedish_sentence(shared_app):
+def test_every_raised_code_has_a_swedish_message(shared_app):
     assert codes_without_sentence(shape.ROOT) == {}
 
 
-def test_a_raised_code_without_a_sentence_is_found(shared_app, tmp_path):
+def test_raised_code_without_a_message_is_detected(shared_app, tmp_path):
     planted = tmp_path / "app/meetings/agenda/services.py"
     planted.parent.mkdir(parents=True)
     planted.write_text(
@@ -87,7 +93,7 @@ def test_a_raised_code_without_a_sentence_is_found(shared_app, tmp_path):
     }
 
 
-def test_every_guard_answers_with_a_code_that_has_a_sentence(shared_app):
+def test_every_guard_code_has_a_message(shared_app):
     assert {"meeting", "application", "agreement"} <= {machine.name for machine in machines()}
     assert {m.name: reason_codes(m) - known_codes() for m in machines()} == {
         m.name: set() for m in machines()
@@ -98,12 +104,12 @@ def is_warm(facts):
     return None if facts else "meeting.never_heard_of"
 
 
-def test_a_guard_with_a_reason_without_a_sentence_is_found(shared_app):
+def test_guard_code_without_a_message_is_detected(shared_app):
     machine = StateMachine("kettle", "cold", [Transition("cold", "heat", "hot", (is_warm,))])
 
     assert reason_codes(machine) - known_codes() == {"meeting.never_heard_of"}
 
 
 @pytest.mark.parametrize("code", ["transition.blocked", "edit.conflict"])
-def test_known_codes_are_those_with_a_sentence(code):
+def test_known_codes_include_codes_with_a_message(code):
     assert code in known_codes()

@@ -28,11 +28,11 @@ def texts(folder: Path) -> list[str]:
 @cache
 def ids_named_in(folder: Path) -> frozenset[str]:
     """Return the known rule ids cited in the folder's comments, docstrings or test names."""
-    found: frozenset[str] = frozenset()
+    rule_ids: frozenset[str] = frozenset()
     for text in texts(folder):
-        found |= rules.find_cited_ids(text) | set(KNOWN.findall(text))
-        found |= {id_ for name in TEST.findall(text) for id_ in ids_in_name(name)}
-    return found & rules.known_ids()
+        rule_ids |= rules.find_cited_ids(text) | set(KNOWN.findall(text))
+        rule_ids |= {id_ for name in TEST.findall(text) for id_ in ids_in_name(name)}
+    return rule_ids & rules.known_ids()
 
 
 def ids_in_name(name: str) -> list[str]:
@@ -41,12 +41,14 @@ def ids_in_name(name: str) -> list[str]:
     # "sum" and "num" are also words, so an id without a digit stands after "rule" or last.
     return [
         word
-        for at, word in enumerate(words)
-        if any(sign.isdigit() for sign in word) or at == len(words) - 1 or words[at - 1] == "RULE"
+        for index, word in enumerate(words)
+        if any(character.isdigit() for character in word)
+        or index == len(words) - 1
+        or words[index - 1] == "RULE"
     ]
 
 
-def test_the_generated_documents_are_what_the_code_says(shared_app):
+def test_generated_documents_are_up_to_date(shared_app):
     assert docs.list_stale_documents(shared_app) == [], "run make docs"
 
 
@@ -67,16 +69,18 @@ def test_a_stale_or_superfluous_document_is_found(shared_app, tmp_path):
     ]
 
 
-def test_every_variable_is_told_of_in_the_manual():
-    told = set(
+def test_every_environment_variable_is_documented():
+    documented_words = set(
         re.findall(r"\w+", (shape.ROOT / "docs/operations/configuration.md").read_text("utf-8"))
     )
 
-    assert [name for name in offered.list_environment_variables() if name not in told] == []
+    assert [
+        name for name in offered.list_environment_variables() if name not in documented_words
+    ] == []
 
 
 @pytest.mark.parametrize("rule", rules.RULES, ids=lambda rule: rule.id)
-def test_every_rule_is_named_where_it_is_kept_and_in_a_test(rule):
+def test_every_rule_is_cited_in_its_module_and_in_a_test(rule):
     kept_in = shape.ROOT / "app" / rule.kept_in.replace(".", "/")
 
     assert set(rule.ids) & ids_named_in(kept_in), f"rule {rule.id} is not named in {rule.kept_in}"
@@ -118,7 +122,7 @@ def test_rule_ids_are_read_from_names():
     assert "SUM" not in ids_in_name("test_the_sum_is_right")
 
 
-def test_every_id_stands_once_in_the_table():
+def test_ids_in_the_rule_table_are_unique():
     ids = [id_ for rule in rules.RULES for id_ in rule.ids]
 
     assert len(ids) == len(set(ids))

@@ -54,11 +54,11 @@ ELSEWHERE = {
 forms = pytest.mark.parametrize("form", [MEETING, APPLICATION], ids=["meeting", "application"])
 
 
-def forgotten(part: FilePart, said: set[str]) -> set[str]:
+def forgotten(part: FilePart, exported_columns: set[str]) -> set[str]:
     """Return the columns of a model that are neither in the file nor left out for a reason."""
     structure = {"id", "version_id", part.parent, part.place}
-    reasons = {name for name, left in part.left.items() if left.reason}
-    return set(inspect(part.model).columns.keys()) - structure - reasons - said
+    reasons = {name for name, omission in part.left.items() if omission.reason}
+    return set(inspect(part.model).columns.keys()) - structure - reasons - exported_columns
 
 
 @forms
@@ -66,11 +66,11 @@ def test_every_column_is_in_the_file_or_left_out_for_a_reason(app, form: Format)
     inline = [link.part for link in form.links.values() if isinstance(link, InlineReference)]
     for part in [*form.iter_parts(), *inline]:
         described = build_schema(form)["$defs"][part.model.__table__.name]["properties"]
-        said = {field.name for field in form.fields(part) if field.key in described}
-        assert forgotten(part, said) == set(), part.model
+        exported_columns = {field.name for field in form.fields(part) if field.key in described}
+        assert forgotten(part, exported_columns) == set(), part.model
 
 
-def test_what_files_have_alike_forgets_nothing():
+def test_shared_file_parts_cover_every_column():
     for part in (
         exchange.PERSON,
         exchange.SOMEBODY_ROW,
@@ -84,7 +84,7 @@ def test_what_files_have_alike_forgets_nothing():
         )
 
 
-def test_what_files_have_alike_names_no_row_by_its_identity():
+def test_shared_file_parts_export_no_foreign_keys():
     for part in (
         exchange.PERSON,
         exchange.SOMEBODY_ROW,
@@ -93,8 +93,10 @@ def test_what_files_have_alike_names_no_row_by_its_identity():
         exchange.VERSION,
         exchange.SINGLE,
     ):
-        pointing = [column.name for _, column in part.columns() if column.foreign_keys]
-        assert pointing == [], "an id means another row elsewhere: say in `left` why it stays"
+        foreign_key_columns = [column.name for _, column in part.columns() if column.foreign_keys]
+        assert foreign_key_columns == [], (
+            "an id means another row elsewhere: say in `left` why it stays"
+        )
 
 
 @forms

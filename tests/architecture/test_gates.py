@@ -16,7 +16,7 @@ import pytest
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, requires
 from tests.architecture import shape
-from tests.conftest import browser_of
+from tests.conftest import create_client
 from tests.support import page_lint, people
 
 BIN = Path(sys.executable).parent
@@ -79,7 +79,7 @@ BAD_PAGES = {
 
 
 def read(html: str) -> list[str]:
-    return page_lint.problems(html, resolves=lambda path, _method: path == "/finns")
+    return page_lint.list_problems(html, resolves=lambda path, _method: path == "/finns")
 
 
 def run(*command: str, text: str = "", cwd: Path = shape.ROOT) -> subprocess.CompletedProcess[str]:
@@ -101,10 +101,10 @@ def test_the_page_lint_leaves_retired_words_in_users_text_alone():
 
 
 @pytest.mark.parametrize("name", BAD_PAGES)
-def test_the_page_lint_finds(name):
-    html, found = BAD_PAGES[name]
+def test_page_lint_reports_each_kind_of_bad_page(name):
+    html, expected_problem = BAD_PAGES[name]
 
-    assert [problem for problem in read(html) if found in problem]
+    assert [problem for problem in read(html) if expected_problem in problem]
 
 
 def test_the_client_refuses_a_bad_page_and_a_forgotten_commit(make_app):
@@ -119,7 +119,7 @@ def test_the_client_refuses_a_bad_page_and_a_forgotten_commit(make_app):
     app.add_url_rule("/glomsk", "forgets", forgets, methods=["GET", "POST"])
     with app.app_context():
         people.make_association(db.session())
-        browser = browser_of(app, db.session())
+        browser = create_client(app, db.session())
         with pytest.raises(AssertionError, match="lang=sv"):
             browser.get("/dalig")
         with pytest.raises(AssertionError, match="left uncommitted"):
@@ -135,30 +135,32 @@ def test_the_client_refuses_a_bad_page_and_a_forgotten_commit(make_app):
         ("S608", '"""M."""\n\nquery = f"SELECT {x} FROM t"\n'),
     ],
 )
-def test_ruff_refuses(code, text):
-    done = run("ruff", "check", "--config", CONFIG, "--stdin-filename", "app/x.py", "-", text=text)
+def test_ruff_reports_each_planted_violation(code, text):
+    process = run(
+        "ruff", "check", "--config", CONFIG, "--stdin-filename", "app/x.py", "-", text=text
+    )
 
-    assert done.returncode == 1
-    assert code in done.stdout
+    assert process.returncode == 1
+    assert code in process.stdout
 
 
-def test_ruff_refuses_another_format():
-    done = run("ruff", "format", "--check", "--stdin-filename", "app/x.py", "-", text="x=1\n")
+def test_ruff_rejects_unformatted_code():
+    process = run("ruff", "format", "--check", "--stdin-filename", "app/x.py", "-", text="x=1\n")
 
-    assert done.returncode == 1
+    assert process.returncode == 1
 
 
 @pytest.mark.slow
 def test_mypy_refuses_an_untyped_and_a_wrong_function(tmp_path):
     (tmp_path / "bad.py").write_text("def f(x): return x\n\n\ndef g() -> int:\n    return 'x'\n")
 
-    done = run(
+    process = run(
         "mypy", "--config-file", CONFIG, "--cache-dir", str(tmp_path), "bad.py", cwd=tmp_path
     )
 
-    assert done.returncode == 1
-    assert "no-untyped-def" in done.stdout
-    assert "return-value" in done.stdout
+    assert process.returncode == 1
+    assert "no-untyped-def" in process.stdout
+    assert "return-value" in process.stdout
 
 
 # The module, the import that is planted in it, and the contract that must name both.
@@ -189,10 +191,10 @@ def test_each_import_contract_refuses_a_planted_import(tmp_path, contract):
         path = path / "__init__.py" if path.is_dir() else path.with_suffix(".py")
         path.write_text(f"{path.read_text()}\nimport {target}\n")
 
-    done = run("lint-imports", "--no-cache", "--contract", contract, cwd=tmp_path)
+    process = run("lint-imports", "--no-cache", "--contract", contract, cwd=tmp_path)
 
-    assert done.returncode == 1
-    report = " ".join(done.stdout.split())
+    assert process.returncode == 1
+    report = " ".join(process.stdout.split())
     assert [pair for pair in planted if "app.{} -> {} (".format(*pair) not in report] == []
 
 
@@ -211,10 +213,10 @@ def test_mutmut_changes_every_domain_and_nothing_else():
 
 
 @pytest.mark.parametrize("name", ["register", "association"], ids=["package", "area"])
-def test_make_mutants_chooses_the_domains_of(name):
-    asked = ["make", "-n", "mutants", f"m={name}"]
-    done = subprocess.run(asked, cwd=shape.ROOT, capture_output=True, text=True, check=True)
-    (pattern,) = re.findall(r'mutmut run "(.+)"', done.stdout)
+def test_make_mutants_selects_the_domain_of_a_package_or_area(name):
+    command = ["make", "-n", "mutants", f"m={name}"]
+    process = subprocess.run(command, cwd=shape.ROOT, capture_output=True, text=True, check=True)
+    (pattern,) = re.findall(r'mutmut run "(.+)"', process.stdout)
     mutants = [
         "app.association.register.domain.x_f__mutmut_1",
         "app.site.search.domain.x_f__mutmut_1",
@@ -223,22 +225,22 @@ def test_make_mutants_chooses_the_domains_of(name):
     assert fnmatch.filter(mutants, pattern) == mutants[:1]
 
 
-def test_the_coverage_gate_knows_every_file_of_the_rules():
+def test_coverage_gate_covers_all_domain_policy_and_service_files():
     chosen = set(filter(script("coverage_gate").WHOLE.match, source_files("app")))
 
     assert chosen == source_files("domain", "policies", "services") != set()
 
 
-def test_djlint_refuses_a_picture_without_words(tmp_path):
+def test_djlint_rejects_an_image_without_alt_text(tmp_path):
     (tmp_path / "bad.html").write_text('<img src="/x.png">\n')
 
-    done = run("djlint", str(tmp_path), "--lint", "--configuration", CONFIG)
+    process = run("djlint", str(tmp_path), "--lint", "--configuration", CONFIG)
 
-    assert done.returncode == 1
-    assert "H013" in done.stdout
+    assert process.returncode == 1
+    assert "H013" in process.stdout
 
 
-def test_the_coverage_gate_wants_every_branch_of_the_rules():
+def test_coverage_gate_requires_full_coverage_of_business_logic():
     gate = script("coverage_gate")
 
     def report(domain: float, rest: int) -> dict:

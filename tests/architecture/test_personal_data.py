@@ -12,7 +12,7 @@ from app.site.retention.domain.kinds import KINDS
 # Rows that stand for a person: what points at them names somebody too.
 IN_SOMEBODYS_PLACE = {"person", "user_account", "attendance", "per_capsulam_voter"}
 ADDRESSES = {"user_id", "email", "recipient"}
-HELD = [held for parts in PARTS.values() for held in parts]
+HELD = [personal_table for parts in PARTS.values() for personal_table in parts]
 
 
 def names_somebody(column: Column[object]) -> bool:
@@ -22,14 +22,16 @@ def names_somebody(column: Column[object]) -> bool:
 
 
 def test_every_column_that_names_a_person_is_in_the_copy_or_has_a_reason(app):
-    named = {
+    personal_columns = {
         (table.name, column.name)
         for table in Base.metadata.tables.values()
         for column in table.columns
         if names_somebody(column) and table.name not in EXCLUDED_TABLES
     }
 
-    missing = named - {(held.table, held.by) for held in HELD}
+    missing = personal_columns - {
+        (personal_table.table, personal_table.by) for personal_table in HELD
+    }
     assert missing == {
         # The same rows are found by another column, or the log tells who did it.
         ("attendance", "replaces_id"),
@@ -45,12 +47,14 @@ def test_every_column_that_names_a_person_is_in_the_copy_or_has_a_reason(app):
     }
 
 
-def test_the_copy_asks_for_what_there_is(app):
+def test_personal_data_copy_refers_to_existing_tables_and_columns(app):
     tables = Base.metadata.tables
-    for held in HELD:
-        assert {held.by, *held.fields} <= set(tables[held.table].columns.keys()), held
-        for name in held.about:
-            assert find_join_path(tables[held.table], tables[name])
+    for personal_table in HELD:
+        assert {personal_table.by, *personal_table.fields} <= set(
+            tables[personal_table.table].columns.keys()
+        ), personal_table
+        for name in personal_table.about:
+            assert find_join_path(tables[personal_table.table], tables[name])
             assert ABOUT[name][0] in tables[name].columns
     assert set(EXCLUDED_TABLES) <= set(tables)
 
@@ -58,6 +62,8 @@ def test_the_copy_asks_for_what_there_is(app):
 def test_every_table_about_a_person_belongs_to_one_kind_of_record(app):
     tables = [table for kind in KINDS for table in kind.tables]
 
-    assert {held.table for held in HELD} - set(tables) == set(), "add it to retention's KINDS"
+    assert {personal_table.table for personal_table in HELD} - set(tables) == set(), (
+        "add it to retention's KINDS"
+    )
     assert len(tables) == len(set(tables))
     assert set(tables) <= set(Base.metadata.tables)

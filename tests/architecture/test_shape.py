@@ -93,7 +93,7 @@ def fake(tmp_path: Path) -> Path:
 
 
 @pytest.mark.parametrize("rule", shape.RULES, ids=lambda rule: rule.__name__)
-def test_the_repository_has_its_shape(rule: Callable[[Path], list[str]]):
+def test_repository_passes_every_layout_check(rule: Callable[[Path], list[str]]):
     assert rule(shape.ROOT) == [], rule.__doc__
 
 
@@ -101,12 +101,12 @@ def test_the_repository_has_its_shape(rule: Callable[[Path], list[str]]):
 def test_a_clean_tree_passes_and_a_violation_is_found(
     rule: Callable[[Path], list[str]], fake: Path
 ):
-    path, content, found = VIOLATIONS[rule.__name__]
+    path, content, expected_prefix = VIOLATIONS[rule.__name__]
     assert rule(fake) == []
 
     plant(fake, path, content)
 
-    assert [place for place in rule(fake) if place.startswith(found)]
+    assert [place for place in rule(fake) if place.startswith(expected_prefix)]
 
 
 def test_the_rules_look_at_every_registered_package():
@@ -143,7 +143,7 @@ def test_only_the_kernels_db_module_may_commit(fake: Path):
 
 
 @pytest.mark.parametrize("function", [Session.execute, db.execute, db.fetch_rows])
-def test_a_row_read_by_place_is_found_after_each_way_of_asking(fake: Path, function):
+def test_positional_row_access_is_detected_for_each_query_function(fake: Path, function):
     owner = "session" if function is Session.execute else "db"
     code = f"def names():\n    return [row[2] for row in {owner}.{function.__name__}(ALL)]\n"
     plant(fake, "app/meetings/agenda/queries.py", code)
@@ -177,7 +177,7 @@ def test_error_codes_are_found_in_subclasses_and_in_conditions(fake: Path):
 def test_rule_ids_are_found_in_comments_and_in_names(fake: Path):
     (fake / "app/meetings/agenda/domain.py").write_text("# rule K7\n# rules F13/K11\n# K17 alone\n")
     (fake / "tests/test_x.py").write_text("def test_rule_k7_reminds(): ...\n")
-    known = {"K7", "K11", "F13", "K17"}
+    known_ids = {"K7", "K11", "F13", "K17"}
 
-    assert set(shape.named_rules(fake, "app", known)) == {"K7", "K11", "F13"}
-    assert set(shape.named_rules(fake, "tests", known)) == {"K7"}
+    assert set(shape.named_rules(fake, "app", known_ids)) == {"K7", "K11", "F13"}
+    assert set(shape.named_rules(fake, "tests", known_ids)) == {"K7"}

@@ -43,12 +43,12 @@ _ROW_PAGES = re.compile(r"/(dagordning|protokoll/skriv|narvaro/jav)\b")
 OVERVIEW = re.compile(r"^Att göra$")
 
 
-def open_own(page: Page) -> None:
+def open_user_menu(page: Page) -> None:
     """Open the account and logout menu under the user's initials."""
     page.get_by_role("button", name=re.compile("konto och utloggning$")).click()
 
 
-def association_only(session: Any) -> None:
+def load_association_only(session: Any) -> None:
     """Load the demonstration's association and its people, and no meetings."""
     load_association(session)
 
@@ -66,15 +66,15 @@ class Visitor:
         """Return the browser profile."""
         return self.page.context
 
-    def goto(self, address: str, heading: str | re.Pattern[str] = "") -> None:
+    def goto(self, url: str, heading: str | re.Pattern[str] = "") -> None:
         """Open the URL and check the page."""
-        self.page.goto(address)
-        self.arrive(heading)
+        self.page.goto(url)
+        self.wait_for_page(heading)
 
-    def arrive(self, heading: str | re.Pattern[str] = "") -> None:
+    def wait_for_page(self, heading: str | re.Pattern[str] = "") -> None:
         """Wait for the page to load, assert its heading and run the page checks."""
         self.page.wait_for_load_state()  # costs nothing, where asking too early costs a second try
-        if self._swaps:
+        if self._swaps_content:
             self.page.wait_for_function(_HAS_TURNED)
         if heading:
             headings = self.page.locator("h1, .entry-task > h3").filter(has_text=heading)
@@ -86,7 +86,7 @@ class Visitor:
             self.page.evaluate(_UNFOLD)
 
     @property
-    def _swaps(self) -> bool:
+    def _swaps_content(self) -> bool:
         return self.scripted and _ROW_PAGES.search(self.page.url) is not None
 
     def open_paragraph(self, words: str) -> None:
@@ -99,26 +99,26 @@ class Visitor:
         """Follow the first link with these words in the page's main part."""
         main = self.page.get_by_role("main")
         main.get_by_role("link", name=name).first.click()
-        self.arrive(heading)
+        self.wait_for_page(heading)
 
     def menu(self, name: str, heading: str = "") -> None:
         """Follow a link in the main menu."""
         self._follow("Huvudmeny", name, heading)
 
-    def place(self, door: str, name: str, heading: str = "") -> None:
+    def place(self, section: str, name: str, heading: str = "") -> None:
         """Open a section of the main menu, then a link in its submenu."""
-        self._follow("Huvudmeny", door, "")
-        self._follow(door, name, heading)
+        self._follow("Huvudmeny", section, "")
+        self._follow(section, name, heading)
 
     def own(self, name: str) -> None:
         """Follow a link in the user menu."""
-        open_own(self.page)
+        open_user_menu(self.page)
         self._follow("Min meny", name, "")
 
     def _follow(self, menu: str, name: str, heading: str) -> None:
         links = self.page.get_by_role("navigation", name=menu, exact=True)
         links.get_by_role("link", name=name, exact=True).click()
-        self.arrive(heading)
+        self.wait_for_page(heading)
 
     def press(self, name: str | re.Pattern[str], heading: str | re.Pattern[str] = "") -> None:
         """Press a button that sends its form, and wait for the page that answers."""
@@ -134,14 +134,14 @@ class Visitor:
     @contextmanager
     def turning(self, heading: str | re.Pattern[str] = "") -> Iterator[None]:
         """Wait for the page that the enclosed action loads, until it is interactive."""
-        if self._swaps:
+        if self._swaps_content:
             self.page.evaluate(_MARK_PAGE)
             yield
             self.page.wait_for_function(_HAS_TURNED)
         else:
             with self.page.expect_navigation():
                 yield
-        self.arrive(heading)
+        self.wait_for_page(heading)
 
     def fill(self, label: str, text: str) -> None:
         """Write in the field with this label."""
@@ -175,20 +175,24 @@ class Visitor:
     def log_in(self, key: str) -> None:
         """Log in with the demonstration's password."""
         self.page.goto(LOGIN)
-        self.arrive("Logga in")
+        self.wait_for_page("Logga in")
         self.fill("E-postadress", f"{key}@klubba.example")
         self.fill("Lösenord", PASSWORD)
         self.press("Logga in")
 
-    def come_back(self, key: str) -> None:
+    def log_in_by_request(self, key: str) -> None:
         """Log in by a direct POST, without rendering the form, and follow the redirect."""
         requests = self.context.request
         token = re.search(r'name="csrf_token"[^>]* value="([^"]*)"', requests.get(LOGIN).text())
         assert token is not None
-        typed = {"csrf_token": token[1], "email": f"{key}@klubba.example", "password": PASSWORD}
-        answer = requests.post(LOGIN, form={**typed}, max_redirects=0)
-        assert "location" in answer.headers, f"{key} was not let in: {answer.status}"
-        self.goto(answer.headers["location"])
+        credentials = {
+            "csrf_token": token[1],
+            "email": f"{key}@klubba.example",
+            "password": PASSWORD,
+        }
+        response = requests.post(LOGIN, form={**credentials}, max_redirects=0)
+        assert "location" in response.headers, f"{key} was not let in: {response.status}"
+        self.goto(response.headers["location"])
 
     def confirm(self) -> None:
         """Re-authenticate with the password and the demo's authenticator code."""
@@ -222,21 +226,21 @@ class House:
         context.set_default_timeout(browser.PATIENCE)
         self.contexts.append(context)
         page = context.new_page()
-        self.troubles.append(browser.watch(page))
-        made = Visitor(page, self.look, self.scripts)
+        self.troubles.append(browser.collect_page_errors(page))
+        visitor = Visitor(page, self.look, self.scripts)
         if key:
-            made.come_back(key)
-        return made
+            visitor.log_in_by_request(key)
+        return visitor
 
     def close(self) -> None:
         """Close every browser; no script error or policy breach may have been seen."""
         for context in self.contexts:
             context.close()
-        found = [trouble for troubles in self.troubles for trouble in troubles]
-        assert not found, found
+        problems = [trouble for troubles in self.troubles for trouble in troubles]
+        assert not problems, problems
 
 
-def clauses(visitor: Visitor, texts: Iterable[str]) -> None:
+def fill_clauses(visitor: Visitor, texts: Iterable[str]) -> None:
     """Fill in the decision clauses (att-satser), adding rows as needed."""
     page = visitor.page
     for closed in page.locator("details:not([open])").get_by_text("Lägg till en egen att").all():
@@ -265,7 +269,7 @@ def remove_clause(visitor: Visitor, number: int) -> None:
             button.click()
 
 
-def hand_over(client: HtmlClient, app: Flask, context: BrowserContext) -> None:
+def copy_session_cookie(client: HtmlClient, app: Flask, context: BrowserContext) -> None:
     """Copy a signed-in test client's session cookie to a browser context."""
     name = app.config["SESSION_COOKIE_NAME"]
     cookie = client.get_cookie(name)

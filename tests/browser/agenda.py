@@ -11,7 +11,7 @@ from tests.browser.acts import Visitor
 
 
 @contextmanager
-def changing(visitor: Visitor) -> Iterator[None]:
+def expect_agenda_update(visitor: Visitor) -> Iterator[None]:
     """Wait until the page shows the server's response to the enclosed action."""
     if not visitor.scripted:
         with visitor.turning("Dagordning"):
@@ -23,12 +23,12 @@ def changing(visitor: Visitor) -> Iterator[None]:
     visitor.look(visitor.page)
 
 
-def headings(visitor: Visitor) -> list[str]:
+def list_headings(visitor: Visitor) -> list[str]:
     return [field.input_value() for field in visitor.page.locator("[data-heading]").all()]
 
 
 def press(visitor: Visitor, name: str) -> None:
-    with changing(visitor):
+    with expect_agenda_update(visitor):
         visitor.page.get_by_role("button", name=name, exact=True).click()
 
 
@@ -39,7 +39,7 @@ def add_heading(visitor: Visitor, heading: str) -> None:
 
 def open_item(visitor: Visitor, heading: str) -> None:
     if not visitor.page.get_by_role("link", name=f"Stäng {heading}", exact=True).count():
-        with changing(visitor):
+        with expect_agenda_update(visitor):
             visitor.page.get_by_role("link", name=f"Öppna {heading}", exact=True).click()
 
 
@@ -60,11 +60,11 @@ def save(visitor: Visitor) -> None:
 
 def attach(visitor: Visitor, files: Mapping[str, bytes]) -> None:
     """Choose PDF files, given by name, for the open item."""
-    chosen = [
+    payloads = [
         FilePayload(name=name, mimeType="application/pdf", buffer=content)
         for name, content in files.items()
     ]
-    with changing(visitor):
-        visitor.page.locator("#file").set_input_files(chosen)
+    with expect_agenda_update(visitor):
+        visitor.page.locator("#file").set_input_files(payloads)
         if not visitor.scripted:
             visitor.page.get_by_role("button", name="Spara ärendet").click()

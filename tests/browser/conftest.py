@@ -19,8 +19,8 @@ from app import create_app
 from app.kernel.core.actor import Actor
 from tests.browser import acts
 from tests.browser.acts import House
-from tests.browser.looks import Looks
-from tests.conftest import prepare, settings_for
+from tests.browser.looks import PageChecker
+from tests.conftest import build_settings, prepare_app
 from tests.support import browser, people
 from tests.support import demonstration as loaded
 from tests.support.html_client import HtmlClient
@@ -52,7 +52,7 @@ def playwright() -> Iterator[Playwright]:
 @pytest.fixture(scope="session")
 def chromium(playwright: Playwright) -> Iterator[Browser]:
     """One chromium per worker process."""
-    opened = browser.launched(playwright, browser.LIGHT)
+    opened = browser.launch_chromium(playwright, browser.LIGHT)
     yield opened
     opened.close()
 
@@ -60,7 +60,7 @@ def chromium(playwright: Playwright) -> Iterator[Browser]:
 @pytest.fixture(scope="session")
 def whole_chromium(playwright: Playwright) -> Iterator[Browser]:
     """The full chromium build, for tests that the light build cannot run faithfully."""
-    opened = browser.launched(playwright, browser.WHOLE)
+    opened = browser.launch_chromium(playwright, browser.WHOLE)
     yield opened
     opened.close()
 
@@ -112,7 +112,7 @@ def open_page(chromium: Browser) -> Iterator[Callable[..., Page]]:
             stack.callback(context.close)
             context.set_default_timeout(browser.PATIENCE)
             page = context.new_page()
-            troubles.append(browser.watch(page))
+            troubles.append(browser.collect_page_errors(page))
             return page
 
         yield make
@@ -120,50 +120,58 @@ def open_page(chromium: Browser) -> Iterator[Callable[..., Page]]:
 
 
 @pytest.fixture
-def axe(looks_with_scripts: Looks) -> Callable[[Page], None]:
+def axe(looks_with_scripts: PageChecker) -> Callable[[Page], None]:
     """``axe(page)`` asserts that the page is accessible and does not scroll sideways."""
-    return looks_with_scripts.as_it_is
+    return looks_with_scripts.check_current_width
 
 
 @pytest.fixture
 def enter(app: Flask) -> Callable[..., Actor]:
     """``enter(page, Role.CHAIR)`` signs the page's browser in without the login page."""
 
-    def do(page: Page, who: Any) -> Actor:
+    def sign_in(page: Page, role_or_person: Any) -> Actor:
         client = app.test_client()
         assert isinstance(client, HtmlClient)
         with app.app_context(), Session(app.extensions["engine"]) as session:
-            actor = people.sign_in(session, client, who)
-        acts.hand_over(client, app, page.context)
+            actor = people.sign_in(session, client, role_or_person)
+        acts.copy_session_cookie(client, app, page.context)
         return actor
 
-    return do
+    return sign_in
 
 
-def _pictures() -> Path | None:
+def _get_screenshot_folder() -> Path | None:
     folder = os.environ.get("KLUBBA_PICTURES")
     return Path(folder) if folder else None
 
 
 @pytest.fixture(scope="session")
-def looks_with_scripts(tmp_path_factory: pytest.TempPathFactory) -> Looks:
+def looks_with_scripts(tmp_path_factory: pytest.TempPathFactory) -> PageChecker:
     """The checks of pages, once each in a run.
 
     KLUBBA_PICTURES names a folder for a picture of each page.
     """
-    return Looks(_seen(tmp_path_factory, "with"), pictures=_pictures())
+    return PageChecker(
+        _get_checked_pages_folder(tmp_path_factory, "with"), pictures=_get_screenshot_folder()
+    )
 
 
 @pytest.fixture(scope="session")
-def looks_without(tmp_path_factory: pytest.TempPathFactory) -> Looks:
+def looks_without(tmp_path_factory: pytest.TempPathFactory) -> PageChecker:
     """The page checks without scripts; axe needs scripts and has seen the same pages."""
-    return Looks(_seen(tmp_path_factory, "without"), with_axe=False, pictures=_pictures())
+    return PageChecker(
+        _get_checked_pages_folder(tmp_path_factory, "without"),
+        with_axe=False,
+        pictures=_get_screenshot_folder(),
+    )
 
 
-def _seen(folders: pytest.TempPathFactory, scripts: str) -> Path:
+def _get_checked_pages_folder(folders: pytest.TempPathFactory, scripts: str) -> Path:
     """Return the folder where all worker processes keep which pages have passed."""
-    own = folders.getbasetemp()
-    folder = (own.parent if "PYTEST_XDIST_WORKER" in os.environ else own) / f"seen-{scripts}"
+    base_temp = folders.getbasetemp()
+    folder = (
+        base_temp.parent if "PYTEST_XDIST_WORKER" in os.environ else base_temp
+    ) / f"seen-{scripts}"
     folder.mkdir(exist_ok=True)
     return folder
 
@@ -172,8 +180,8 @@ def _seen(folders: pytest.TempPathFactory, scripts: str) -> Path:
 def open_house(
     live_server: Callable[..., str],
     chromium: Browser,
-    looks_with_scripts: Looks,
-    looks_without: Looks,
+    looks_with_scripts: PageChecker,
+    looks_without: PageChecker,
 ) -> Iterator[Callable[..., House]]:
     """``open_house(loader, scripts=True)``: a server with data, and browsers for its people.
 
@@ -203,11 +211,11 @@ class Demonstration:
 def demonstration(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Demonstration]:
     """Serve the whole demo data as of ``demonstration.TODAY`` (stop the clock there)."""
     folder = tmp_path_factory.mktemp("demonstration")
-    url, file = loaded.empty_file(folder)
-    app = create_app(settings_for(url, folder))
-    prepare(app)
+    url, file = loaded.create_empty_database(folder)
+    app = create_app(build_settings(url, folder))
+    prepare_app(app)
     (folder / "files").mkdir()
-    loaded.put_into(app, file, folder / "files")
+    loaded.install_demo(app, file, folder / "files")
     with browser.serving(app) as address:
         yield Demonstration(app, address)
     app.extensions["engine"].dispose()

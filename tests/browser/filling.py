@@ -38,19 +38,19 @@ def fill_page(visitor: Visitor, page: Section, answers: Answers) -> None:
     for question in page.fields:
         value = answers.get(question.name)
         if question.sort is FieldType.ROWS:
-            _rows(visitor, question, value or [])
+            _fill_rows(visitor, question, value or [])
         elif value is not None:
-            _answer(visitor.page.get_by_role("main"), question, value)
+            _fill_answer(visitor.page.get_by_role("main"), question, value)
 
 
-def _rows(visitor: Visitor, question: Field, rows: list[Answers]) -> None:
+def _fill_rows(visitor: Visitor, question: Field, rows: list[Answers]) -> None:
     for number, row in enumerate(rows, 1):
         group = visitor.page.get_by_role("group", name=_row_name(question, number), exact=True)
         if group.count() == 0:
-            _press_here(visitor, f"Lägg till {question.row_word}")
+            _press_add_row(visitor, f"Lägg till {question.row_word}")
         for column in question.fields:
             if (value := row.get(column.name)) is not None:
-                _answer(group, column, value)
+                _fill_answer(group, column, value)
 
 
 def _row_name(question: Field, number: int) -> str:
@@ -58,7 +58,7 @@ def _row_name(question: Field, number: int) -> str:
     return f"{word[:1].upper()}{word[1:]} {number}"
 
 
-def _press_here(visitor: Visitor, name: str) -> None:
+def _press_add_row(visitor: Visitor, name: str) -> None:
     """Press a button that adds a row: at once with scripts, a new page without."""
     button = visitor.page.get_by_role("button", name=name, exact=True)
     if visitor.scripted:
@@ -68,36 +68,36 @@ def _press_here(visitor: Visitor, name: str) -> None:
             button.click()
 
 
-def _answer(where: Locator, question: Field, value: Any) -> None:
+def _fill_answer(scope: Locator, question: Field, value: Any) -> None:
     if (
         question.sort in {FieldType.CHOICES, FieldType.MUNICIPALITIES}
         or question.sort is FieldType.YES_NO
     ):
-        _mark(where, question, value)
+        _check_choices(scope, question, value)
         return
-    label = where.get_by_label(_label(question), exact=True)
+    label = scope.get_by_label(_label(question), exact=True)
     if question.sort is FieldType.CHOICE:
-        _choose(where, label, (question.choices or {})[value])
+        _choose(scope, label, (question.choices or {})[value])
     else:
         label.fill(str(value))
 
 
-def _choose(where: Locator, label: Locator, words: str) -> None:
+def _choose(scope: Locator, label: Locator, option_label: str) -> None:
     """Choose an option from a select list or from radio buttons."""
     if label.count() and label.first.evaluate("e => e.tagName") == "SELECT":
-        label.select_option(label=words)
+        label.select_option(label=option_label)
     else:
-        where.get_by_label(words, exact=True).check()
+        scope.get_by_label(option_label, exact=True).check()
 
 
-def _mark(where: Locator, question: Field, value: Any) -> None:
-    words = {"yes": "Ja", "no": "Nej"} if question.sort is FieldType.YES_NO else question.choices
-    box = where.get_by_label(_label(question), exact=True)
+def _check_choices(scope: Locator, question: Field, value: Any) -> None:
+    labels = {"yes": "Ja", "no": "Nej"} if question.sort is FieldType.YES_NO else question.choices
+    box = scope.get_by_label(_label(question), exact=True)
     if question.sort is FieldType.MUNICIPALITIES and box.count():
         box.fill("\n".join(value))
         return
-    for one in [value] if isinstance(value, str) else value:
-        where.get_by_label((words or {}).get(one, one), exact=True).check()
+    for choice in [value] if isinstance(value, str) else value:
+        scope.get_by_label((labels or {}).get(choice, choice), exact=True).check()
 
 
 def _label(question: Field) -> str:
@@ -114,19 +114,19 @@ def fill_budget(visitor: Visitor, budget: Answers) -> None:
         page.get_by_label(f"Period {number}", exact=True).fill(period)
     with visitor.page.expect_navigation():
         page.get_by_role("button", name="Spara och räkna om").click()
-    _costs(visitor, budget)
+    _fill_costs(visitor, budget)
     for number, (year, ore) in enumerate(budget["applied"].items(), 1):
-        _add_until(visitor, f"År, rad {number}", "Lägg till ett år")
+        _add_row_if_missing(visitor, f"År, rad {number}", "Lägg till ett år")
         page.get_by_label(f"År, rad {number}", exact=True).fill(year)
         page.get_by_label(f"Sökt belopp i kronor, rad {number}", exact=True).fill(str(ore // 100))
     if visitor.scripted:
         expect(page.locator("[data-agreement-text]")).to_contain_text("stämmer överens")
 
 
-def _costs(visitor: Visitor, budget: Answers) -> None:
+def _fill_costs(visitor: Visitor, budget: Answers) -> None:
     page = visitor.page.get_by_role("main")
     for number, cost in enumerate(budget["costs"], 1):
-        _add_until(visitor, f"Slag, rad {number}", "Lägg till en kostnad")
+        _add_row_if_missing(visitor, f"Slag, rad {number}", "Lägg till en kostnad")
         page.get_by_label(f"Slag, rad {number}", exact=True).select_option(
             label=COST_CATEGORIES[cost["category"]]
         )
@@ -138,6 +138,6 @@ def _costs(visitor: Visitor, budget: Answers) -> None:
             page.get_by_label(label, exact=True).fill(str(ore // 100))
 
 
-def _add_until(visitor: Visitor, label: str, button: str) -> None:
+def _add_row_if_missing(visitor: Visitor, label: str, button: str) -> None:
     if visitor.page.get_by_role("main").get_by_label(label, exact=True).count() == 0:
-        _press_here(visitor, button)
+        _press_add_row(visitor, button)

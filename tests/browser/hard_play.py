@@ -32,17 +32,24 @@ CALLED = {
 AT_PARAGRAPH = re.compile("^(Protokoll|Mötesläge) ")  # the editor, or meeting mode
 
 
-def play(maj: Visitor, clock: Any) -> None:
+def record_meeting(maj: Visitor, clock: Any) -> None:
     """Write down the whole meeting, from the roll call until the reasons of the dissent."""
     call_the_roll(maj)
-    say_who_is_elsewhere(maj)
-    give_duties(maj)
-    for part in (extension, budget, application, election, opinion, premises):
+    record_remote_attendance(maj)
+    assign_attesters(maj)
+    for part in (
+        record_extension_item,
+        record_budget_item,
+        record_application_item,
+        record_election_item,
+        record_opinion_item,
+        record_premises_item,
+    ):
         part(maj)
     clock.stop("2017-02-24T14:35")
-    close(maj)
+    close_meeting(maj)
     clock.stop("2017-02-24T09:00")  # when the services play it
-    motivate(maj)
+    record_dissent_reasons(maj)
 
 
 def call_the_roll(maj: Visitor) -> None:
@@ -55,7 +62,7 @@ def call_the_roll(maj: Visitor) -> None:
     maj.told("Uppropet är klart: 5 av 6, beslutsför.")
 
 
-def say_who_is_elsewhere(maj: Visitor) -> None:
+def record_remote_attendance(maj: Visitor) -> None:
     """Enter the decision that allows remote attendance, and one audio-only participant."""
     maj.link("Ändra deltagande på distans", "Deltagande på distans")
     maj.fill("Beslutet som tillåter distans", "styrelsens beslut den 18 november 2016, § 62")
@@ -69,7 +76,7 @@ def say_who_is_elsewhere(maj: Visitor) -> None:
     maj.told("Med stöd av styrelsens beslut den 18 november 2016, § 62.")
 
 
-def give_duties(maj: Visitor) -> None:
+def assign_attesters(maj: Visitor) -> None:
     """Choose who attests, and when."""
     maj.link("Ändra uppdrag och tider", "Uppdrag och tider")
     for name in ("Ann Edvall", "Kent Arvidsson"):
@@ -92,14 +99,14 @@ def save(maj: Visitor) -> None:
     maj.told(re.compile(r"är sparad\.$"))
 
 
-def confirm(maj: Visitor) -> None:
+def save_and_confirm_decision(maj: Visitor) -> None:
     """Save typed att-satser, and answer that they follow the vote."""
     save(maj)
     maj.press("Bekräfta beslutet", "Protokoll")
     maj.told(re.compile("^Maj Lindell har bekräftat"))
 
 
-def extension(maj: Visitor) -> None:
+def record_extension_item(maj: Visitor) -> None:
     """Record two recusals, and a third that is examined and rejected."""
     open_paragraph(maj, EXTENSION)
     recuse(
@@ -149,7 +156,9 @@ def recuse(
     maj.told(re.compile("^Frågan om jäv är antecknad vid §"))
 
 
-def exception(maj: Visitor, name: str, kind: str, heading: str, *, replaces: str = "") -> None:
+def record_attendance_exception(
+    maj: Visitor, name: str, kind: str, heading: str, *, replaces: str = ""
+) -> None:
     """Record an attendance change that applies to one § only."""
     maj.goto(ATTENDANCE, "Närvaro")
     maj.link(re.compile(f"närvaroändring för {name}$"), f"Närvaroändringar för {name}")
@@ -160,17 +169,28 @@ def exception(maj: Visitor, name: str, kind: str, heading: str, *, replaces: str
     maj.press("Lägg till närvaroändringen", f"Närvaroändringar för {name}")
 
 
-def budget(maj: Visitor) -> None:
+def record_budget_item(maj: Visitor) -> None:
     """Record in meeting mode a substitute in the vacant seat and a tie broken by the chair."""
-    exception(maj, "Rut Boman", "Tjänstgjorde vid paragrafen", BUDGET, replaces="En vakant plats")
-    take_up(maj, BUDGET)
+    record_attendance_exception(
+        maj, "Rut Boman", "Tjänstgjorde vid paragrafen", BUDGET, replaces="En vakant plats"
+    )
+    go_to_paragraph_in_meeting_mode(maj, BUDGET)
     maj.link(re.compile("^Yrkande$"), "Anteckna ett yrkande")
-    move(maj, "Bifall", "Kent Arvidsson", "Mia Brolin", more=True)
-    move(maj, "Avslag", "Mats Lundvall", more=True)
-    move(maj, "Ändring", "Ann Edvall", text="beloppet är 100 000 kr", withdrawn=True, more=False)
-    put(maj, "bifall respektive avslag", "styrelsen bifaller förslaget")
+    record_motion(maj, "Bifall", "Kent Arvidsson", "Mia Brolin", add_another=True)
+    record_motion(maj, "Avslag", "Mats Lundvall", add_another=True)
+    record_motion(
+        maj,
+        "Ändring",
+        "Ann Edvall",
+        text="beloppet är 100 000 kr",
+        withdrawn=True,
+        add_another=False,
+    )
+    record_proposition(maj, "bifall respektive avslag", "styrelsen bifaller förslaget")
     maj.link(re.compile("^Omröstning$"), "Anteckna en omröstning")
-    vote(maj, "att bifalla förslaget", "att avslå förslaget", no=("Ann", "Mats", "Rut"))
+    record_open_ballot(
+        maj, "att bifalla förslaget", "att avslå förslaget", no=("Ann", "Mats", "Rut")
+    )
     maj.told("Röstetalet är lika, 3 mot 3. Ordföranden avgör.")
     maj.page.get_by_role("group", name="Ordförandens utslagsröst").get_by_label("Ja").check()
     maj.press("Spara omröstningen", "Mötesläge")
@@ -188,7 +208,7 @@ def budget(maj: Visitor) -> None:
     save(maj)
 
 
-def take_up(maj: Visitor, heading: str) -> None:
+def go_to_paragraph_in_meeting_mode(maj: Visitor, heading: str) -> None:
     """Go to a § in meeting mode."""
     maj.goto(f"{MEETING}/motet", "Mötesläge")
     if maj.scripted:
@@ -198,17 +218,17 @@ def take_up(maj: Visitor, heading: str) -> None:
     expect(maj.page.locator("[data-room-sheet] h2")).to_have_text(heading)
     if maj.scripted:
         maj.page.wait_for_load_state("networkidle")
-    maj.arrive("Mötesläge")
+    maj.wait_for_page("Mötesläge")
 
 
-def move(
+def record_motion(
     maj: Visitor,
     kind: str,
     *movers: str,
     text: str = "",
     reason: str = "",
     withdrawn: bool = False,
-    more: bool,
+    add_another: bool,
 ) -> None:
     """Record a motion; with ``add_another``, stay on the form for the next one."""
     for name in movers:
@@ -219,20 +239,20 @@ def move(
         maj.fill("Återremiss: mottagare eller skäl", reason)
     if withdrawn:
         maj.choose("Yrkandet är återtaget")
-    if more:
+    if add_another:
         maj.press("Spara och lägg till ett nytt", "Anteckna ett yrkande")
     else:
         maj.press("Spara yrkandet", AT_PARAGRAPH)
 
 
-def put(maj: Visitor, asked: str, found: str) -> None:
+def record_proposition(maj: Visitor, question: str, outcome: str) -> None:
     """Record how the chair put the question and what the chair found."""
     maj.link(re.compile("^Proposition$"), "Anteckna en proposition")
-    maj.choose(f"Proposition på {asked}: {found}.")
+    maj.choose(f"Proposition på {question}: {outcome}.")
     maj.press(re.compile("^Spara propositionen$"), AT_PARAGRAPH)
 
 
-def vote(
+def record_open_ballot(
     maj: Visitor,
     yes: str,
     no_means: str,
@@ -247,12 +267,12 @@ def vote(
         maj.page.get_by_text("Med egna ord", exact=True).click()
         maj.fill("Ja-röst innebär", labels[0])
         maj.fill("Nej-röst innebär", labels[1])
-    everybody = maj.page.get_by_role("button", name="Alla ja")
+    all_yes_button = maj.page.get_by_role("button", name="Alla ja")
     if maj.scripted:
-        everybody.click()
+        all_yes_button.click()
     else:
         with maj.page.expect_navigation():
-            everybody.click()
+            all_yes_button.click()
     for word, names in (("Nej", no), ("Avstår", abstains)):
         for name in names:
             row = maj.page.get_by_role("group", name=re.compile(f"^{name} "))
@@ -260,34 +280,36 @@ def vote(
     maj.press("Spara omröstningen")
 
 
-def application(maj: Visitor) -> None:
+def record_application_item(maj: Visitor) -> None:
     """Two ballots; in the second a yes is for rejection. One abstains, one takes no part."""
     open_paragraph(maj, APPLICATION)
     maj.link(re.compile("^Yrkande$"), "Anteckna ett yrkande")
-    move(maj, "Återremiss", "Ann Edvall", reason="budgeten ska förtydligas", more=True)
-    move(maj, "Avslag", "Kent Arvidsson", more=False)
+    record_motion(
+        maj, "Återremiss", "Ann Edvall", reason="budgeten ska förtydligas", add_another=True
+    )
+    record_motion(maj, "Avslag", "Kent Arvidsson", add_another=False)
     maj.link("Deltar inte i beslutet", "Deltar inte i beslutet")
     maj.choose("Mia Brolin")
     maj.press("Spara markeringen", "Protokoll")
-    put(maj, "återremiss mot avgörande i dag", "ärendet ska avgöras i dag")
+    record_proposition(maj, "återremiss mot avgörande i dag", "ärendet ska avgöras i dag")
     maj.link(re.compile("^Omröstning$"), "Anteckna en omröstning")
     maj.told("Deltar inte i beslutet: Mia Brolin.")
-    vote(maj, "att avgöra ärendet i dag", "att återremittera ärendet", no=("Ann",))
-    put(maj, "bifall respektive avslag", "styrelsen avslår förslaget")
+    record_open_ballot(maj, "att avgöra ärendet i dag", "att återremittera ärendet", no=("Ann",))
+    record_proposition(maj, "bifall respektive avslag", "styrelsen avslår förslaget")
     maj.link(re.compile("^Omröstning$"), "Anteckna en omröstning")
     labels = ("avslag på ansökan", "bifall till ansökan")
     sides = ("att avslå förslaget", "att bifalla förslaget")
-    vote(maj, *sides, no=("Mats",), abstains=("Ann",), labels=labels)
+    record_open_ballot(maj, *sides, no=("Mats",), abstains=("Ann",), labels=labels)
     clause = "motivera avslaget med att insatsen inte bygger på ett gemensamt behov"
-    acts.clauses(maj, [clause])
-    confirm(maj)
+    acts.fill_clauses(maj, [clause])
+    save_and_confirm_decision(maj)
     maj.link("Yttrande eller anteckning", "Anteckna ett yttrande")
     maj.select("Av", "Ann Edvall")
     maj.fill("Text", "Jag hade velat se en fördjupad beredning innan styrelsen tog ställning.")
     maj.press(re.compile("^Spara yttrandet$"), "Protokoll")
 
 
-def election(maj: Visitor) -> None:
+def record_election_item(maj: Visitor) -> None:
     """Record a secret ballot whose tie is decided by lot."""
     open_paragraph(maj, ELECTION)
     maj.link(re.compile("^Omröstning$"), "Anteckna en omröstning")
@@ -300,13 +322,13 @@ def election(maj: Visitor) -> None:
     maj.told("Rösterna är lika för Kent Arvidsson och Mia Brolin. Lotten avgör.")
     maj.select("Lotten föll på", "Mia Brolin")
     maj.press("Spara omröstningen", "Protokoll")
-    acts.clauses(maj, ["välja Mia Brolin till representant i länsnätverket för 2017"])
-    confirm(maj)
+    acts.fill_clauses(maj, ["välja Mia Brolin till representant i länsnätverket för 2017"])
+    save_and_confirm_decision(maj)
 
 
-def opinion(maj: Visitor) -> None:
+def record_opinion_item(maj: Visitor) -> None:
     """Another chair, behind closed doors, attested at once."""
-    exception(maj, "Ann Edvall", "Ledde paragrafen", OPINION)
+    record_attendance_exception(maj, "Ann Edvall", "Ledde paragrafen", OPINION)
     open_paragraph(maj, OPINION)
     maj.press("Stängda dörrar", "Protokoll")
     save(maj)
@@ -315,7 +337,7 @@ def opinion(maj: Visitor) -> None:
     maj.told("Paragrafen justeras omedelbart.")
 
 
-def premises(maj: Visitor) -> None:
+def record_premises_item(maj: Visitor) -> None:
     """Tabled until a day without a meeting in the plan."""
     open_paragraph(maj, PREMISES)
     maj.link("Ange utfall", "Utfall av")
@@ -325,13 +347,13 @@ def premises(maj: Visitor) -> None:
     maj.told(re.compile("^Utfallet av § .* är angivet"))
 
 
-def close(maj: Visitor) -> None:
+def close_meeting(maj: Visitor) -> None:
     maj.link("Avsluta sammanträdet", "Avsluta sammanträdet")
     maj.fill("Sammanträdet avslutas kl.", "14:30")
     maj.press("Avsluta sammanträdet", "Protokoll")
 
 
-def motivate(maj: Visitor) -> None:
+def record_dissent_reasons(maj: Visitor) -> None:
     """Write in the reasons that were handed in after the meeting."""
     open_paragraph(maj, BUDGET)
     maj.link(re.compile("^Ändra reservation"), "Ändra reservationen")

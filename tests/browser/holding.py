@@ -28,17 +28,17 @@ NOTES = "Anteckningar efter beslutet"
 OFFLINE = "Ingen kontakt – sparat på den här enheten"
 
 
-def summoned(session: Session) -> None:
+def load_summoned_meeting(session: Session) -> None:
     """Load the meeting with its summons sent."""
-    play(session, opened=False)
+    load_meeting(session, opened=False)
 
 
-def in_session(session: Session) -> None:
+def load_meeting_in_session(session: Session) -> None:
     """Load the meeting while it is held, at its fifth §."""
-    play(session, opened=True)
+    load_meeting(session, opened=True)
 
 
-def play(session: Session, *, opened: bool) -> None:
+def load_meeting(session: Session, *, opened: bool) -> None:
     """Load the meeting of 24 February 2017, summoned or opened."""
     cast = load_association(session)
     player = Player(cast)
@@ -53,7 +53,7 @@ def play(session: Session, *, opened: bool) -> None:
         )
 
 
-def stored(app: Any) -> MinutesFacts:
+def load_stored_minutes(app: Any) -> MinutesFacts:
     """Return the minutes as the server has them."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
         day = date.fromisoformat(DAY)
@@ -61,32 +61,32 @@ def stored(app: Any) -> MinutesFacts:
         return queries.load_minutes(session, meeting.id)
 
 
-def heading(visitor: Visitor) -> Locator:
+def locate_heading(visitor: Visitor) -> Locator:
     """Return the locator of the current paragraph's heading."""
     return visitor.page.locator("[data-room-sheet] h2")
 
 
-def state(visitor: Visitor) -> Locator:
+def locate_save_state(visitor: Visitor) -> Locator:
     """Return the locator of the autosave status text."""
     return visitor.page.locator("[data-save-state]")
 
 
-def copies(visitor: Visitor) -> list[str]:
+def list_local_copies(visitor: Visitor) -> list[str]:
     """Return the names of the local copies."""
-    found: list[str] = visitor.page.evaluate("Object.keys(localStorage)")
-    return found
+    keys: list[str] = visitor.page.evaluate("Object.keys(localStorage)")
+    return keys
 
 
-def nothing_is_kept(visitor: Visitor) -> None:
+def wait_until_no_local_copies(visitor: Visitor) -> None:
     """Wait until the server has everything."""
     for _ in range(50):
-        if not copies(visitor):
+        if not list_local_copies(visitor):
             return
         visitor.page.wait_for_timeout(100)
-    assert copies(visitor) == []
+    assert list_local_copies(visitor) == []
 
 
-def cut(visitor: Visitor) -> None:
+def block_post_requests(visitor: Visitor) -> None:
     """Abort every POST request, including those sent while a page unloads."""
     visitor.context.route(
         "**/*",
@@ -94,13 +94,13 @@ def cut(visitor: Visitor) -> None:
     )
 
 
-def leave(visitor: Visitor) -> None:
+def leave_page_and_unblock(visitor: Visitor) -> None:
     """Close the page, and let the network be back."""
     visitor.page.goto("about:blank")
     visitor.context.unroute("**/*")
 
 
-def enter(house: House, key: str = "helena", **options: Any) -> Visitor:
+def open_meeting_mode(house: House, key: str = "helena", **options: Any) -> Visitor:
     """Open meeting mode, with every § fetched."""
     visitor = house.visitor(key, **options)
     with visitor.page.expect_response("**/paragrafer.json"):
@@ -109,7 +109,7 @@ def enter(house: House, key: str = "helena", **options: Any) -> Visitor:
     return visitor
 
 
-def step(visitor: Visitor, name: str, place: int) -> None:
+def step_to_paragraph(visitor: Visitor, name: str, place: int) -> None:
     """Press a button that switches paragraph by script, without a page load."""
     visitor.page.get_by_role("button", name=re.compile(name)).click()
-    expect(heading(visitor)).to_have_text(seed_summons.ITEMS[place - 1].heading)
+    expect(locate_heading(visitor)).to_have_text(seed_summons.ITEMS[place - 1].heading)

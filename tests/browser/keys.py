@@ -33,31 +33,31 @@ class Keys:
         """Press one key."""
         self.page.keyboard.press(key)
 
-    def reach(self, role: Any, name: str | re.Pattern[str], *, within: Any = None) -> Locator:
+    def tab_to(self, role: Any, name: str | re.Pattern[str], *, within: Any = None) -> Locator:
         """Tab to the element with this role and name, and assert that its focus is visible."""
-        wanted: Locator = (within or self.page).get_by_role(role, name=name).first
-        return self.reach_this(wanted)
+        target: Locator = (within or self.page).get_by_role(role, name=name).first
+        return self.tab_to_locator(target)
 
-    def reach_this(self, wanted: Locator) -> Locator:
+    def tab_to_locator(self, target: Locator) -> Locator:
         """Tab to the element and assert that its focus is visible."""
-        expect(wanted).to_be_visible()
+        expect(target).to_be_visible()
         for _ in range(FAR):
-            if wanted.evaluate(_FOCUSED):
+            if target.evaluate(_FOCUSED):
                 break
             self.press("Tab")
-        expect(wanted).to_be_focused()
-        expect(wanted).to_be_in_viewport()
-        assert wanted.evaluate(_MARKED), f"nobody sees that {wanted} has the focus"
-        return wanted
+        expect(target).to_be_focused()
+        expect(target).to_be_in_viewport()
+        assert target.evaluate(_MARKED), f"nobody sees that {target} has the focus"
+        return target
 
     def follow(self, name: str | re.Pattern[str], heading: str | re.Pattern[str]) -> None:
         """Follow a link."""
-        self.reach("link", name, within=self.page.get_by_role("main"))
+        self.tab_to("link", name, within=self.page.get_by_role("main"))
         self.enter(heading)
 
     def send(self, name: str | re.Pattern[str], heading: str | re.Pattern[str]) -> None:
         """Press a button that leads to another page."""
-        self.reach("button", name)
+        self.tab_to("button", name)
         self.enter(heading)
 
     def enter(self, heading: str | re.Pattern[str]) -> None:
@@ -67,28 +67,28 @@ class Keys:
 
     def tick(self, name: str) -> None:
         """Mark a checkbox."""
-        box = self.reach("checkbox", name)
+        box = self.tab_to("checkbox", name)
         self.press("Space")
         expect(box).to_be_checked()
 
     def choose(self, group: str | re.Pattern[str], name: str) -> None:
         """Choose one of a group of radio buttons with the arrows."""
         buttons = self.page.get_by_role("group", name=group).get_by_role("radio")
-        chosen = [n for n in range(buttons.count()) if buttons.nth(n).is_checked()]
-        now = self.reach_this(buttons.nth(chosen[0] if chosen else 0))
-        wanted = self.page.get_by_role("group", name=group).get_by_role(
+        checked_indexes = [n for n in range(buttons.count()) if buttons.nth(n).is_checked()]
+        focused = self.tab_to_locator(buttons.nth(checked_indexes[0] if checked_indexes else 0))
+        target = self.page.get_by_role("group", name=group).get_by_role(
             "radio", name=name, exact=True
         )
-        if not chosen:
+        if not checked_indexes:
             self.press("Space")
         for _ in range(buttons.count()):
-            if wanted.is_checked():
+            if target.is_checked():
                 return
             self.press("ArrowRight")
-        raise AssertionError((now, name))
+        raise AssertionError((focused, name))
 
     def write(self, label: str, text: str) -> None:
         """Replace the text of the field with this label."""
-        self.reach_this(self.visitor.field(label))
+        self.tab_to_locator(self.visitor.field(label))
         self.press("Control+a")
         self.page.keyboard.type(text)

@@ -62,7 +62,7 @@ _JUDGE = """async ([options, parts]) => {
 
 
 @dataclass
-class Looks:
+class PageChecker:
     """Checks each distinct page layout once, at the three widths.
 
     Axe takes most of the time, so it only checks parts unlike any that passed in this run;
@@ -81,63 +81,71 @@ class Looks:
         The viewport size is restored unless ``leaving`` is set.
         """
         shape, title, heading = page.evaluate(_SHAPE)
-        with self.first(_address(page), shape) as new:
-            if not new:
+        with self.first(_normalize_path(page), shape) as is_new:
+            if not is_new:
                 return
             heading = heading.replace("\u00ad", "")  # a long word may be parted on a small screen
             title, heading = title.replace("\xa0", " "), heading.replace("\xa0", " ")
             assert title.startswith(heading), (page.url, title, heading)
             size = page.viewport_size
             assert size is not None
-            for width in sorted(WIDTHS, key=lambda one: one != size["width"]):
+            for width in sorted(
+                WIDTHS, key=lambda candidate_width: candidate_width != size["width"]
+            ):
                 if page.viewport_size != {"width": width, "height": HEIGHT}:
                     page.set_viewport_size({"width": width, "height": HEIGHT})
-                self.as_it_is(page)
-                self._picture(page, width)
+                self.check_current_width(page)
+                self._save_screenshot(page, width)
             if not leaving:
                 page.set_viewport_size(size)
 
-    def as_it_is(self, page: Page) -> None:
+    def check_current_width(self, page: Page) -> None:
         """Assert that the page does not scroll sideways, and that axe finds nothing.
 
         Axe goes by WCAG 2.0-2.2 A and AA and its best practices.
         """
-        wide, shown, parts, has_axe = page.evaluate(_MEASURE, [_address(page), self.with_axe])
-        assert wide <= shown, f"{page.url} is {wide} px wide in a window of {shown} px"
-        new = self._unjudged(set(parts.split("\n")) - {""})
-        if not new:
+        page_width, window_width, parts, has_axe = page.evaluate(
+            _MEASURE, [_normalize_path(page), self.with_axe]
+        )
+        assert page_width <= window_width, (
+            f"{page.url} is {page_width} px wide in a window of {window_width} px"
+        )
+        unchecked_parts = self._filter_unchecked(set(parts.split("\n")) - {""})
+        if not unchecked_parts:
             return
         if not has_axe:
             page.evaluate(AXE_SCRIPT)
-        verdict = page.evaluate(_JUDGE, [_OPTIONS, sorted(new)])
+        verdict = page.evaluate(_JUDGE, [_OPTIONS, sorted(unchecked_parts)])
         report = AxeResults(verdict).generate_report()
         assert not verdict["violations"], f"{page.url} {page.viewport_size}\n{report}"
         if not verdict["gone"]:
             with (self.seen / "parts").open("a", encoding="utf-8") as file:
-                file.write("\n".join([*new, ""]))
-            self._judged |= new
+                file.write("\n".join([*unchecked_parts, ""]))
+            self._judged |= unchecked_parts
 
     @contextmanager
     def first(self, *words: str) -> Iterator[bool]:
         """Yield whether this page shape is unchecked in this run; mark it passed afterwards."""
-        passed = self.seen / hashlib.sha256("\n".join(words).encode()).hexdigest()
-        yield not passed.exists()
-        passed.touch()  # not after a failure: the second try has to look again
+        marker_file = self.seen / hashlib.sha256("\n".join(words).encode()).hexdigest()
+        yield not marker_file.exists()
+        marker_file.touch()  # not after a failure: the second try has to look again
 
-    def _unjudged(self, parts: set[str]) -> set[str]:
-        known = self.seen / "parts"
-        if parts - self._judged and known.exists():  # another process may have met them
-            self._judged.update(known.read_text("utf-8", errors="replace").split("\n"))
+    def _filter_unchecked(self, parts: set[str]) -> set[str]:
+        checked_parts_file = self.seen / "parts"
+        if (
+            parts - self._judged and checked_parts_file.exists()
+        ):  # another process may have met them
+            self._judged.update(checked_parts_file.read_text("utf-8", errors="replace").split("\n"))
         return parts - self._judged
 
-    def _picture(self, page: Page, width: int) -> None:
+    def _save_screenshot(self, page: Page, width: int) -> None:
         if self.pictures:
             name = re.sub(r"\W+", "-", page.url.split("/", 3)[3])[:60]
             file = self.pictures / f"{len(list(self.seen.iterdir())):03}-{name}-{width}.png"
             page.screenshot(path=file, full_page=True)
 
 
-def _address(page: Page) -> str:
+def _normalize_path(page: Page) -> str:
     """Return the page's path with ids and dates replaced by a placeholder."""
     path = re.sub(r"[?#].*", "", page.url.split("/", 3)[-1])
     return re.sub(r"[^/]*\d[^/]*", "n", path)

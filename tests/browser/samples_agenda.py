@@ -15,7 +15,7 @@ from app.meetings.agenda.models import Annex, Meeting, WaitingMatter
 Values = dict[str, Any]
 
 
-def _waiting(session: Session) -> Iterator[Values]:
+def _sample_waiting_matters(session: Session) -> Iterator[Values]:
     """A matter that waits, on the agenda that it can be taken up at."""
     rows = select(WaitingMatter.id).where(WaitingMatter.agenda_item_id.is_(None))
     days = select(Meeting.held_on).where(Meeting.state == MeetingState.DRAFTING)
@@ -24,7 +24,7 @@ def _waiting(session: Session) -> Iterator[Values]:
             yield {"day": day, "waiting_id": waiting_id}
 
 
-def _written(session: Session) -> Iterator[Values]:
+def _sample_draft_annexes(session: Session) -> Iterator[Values]:
     """The annexes of the items that are still written."""
     rows = (
         select(Meeting.held_on, Annex.agenda_item_id, Annex.number)
@@ -35,14 +35,14 @@ def _written(session: Session) -> Iterator[Values]:
         yield {"day": day, "item_id": item_id, "number": number}
 
 
-def _decisions(session: Session) -> Iterator[Values]:
-    for number in session.scalars(select(DelegatedDecision.id).order_by(DelegatedDecision.id)):
-        yield {"decision_id": number}
+def _sample_delegated_decisions(session: Session) -> Iterator[Values]:
+    for decision_id in session.scalars(select(DelegatedDecision.id).order_by(DelegatedDecision.id)):
+        yield {"decision_id": decision_id}
 
 
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
-    "meetings.drop_matter": _waiting,
-    "meetings.written_annex": _written,
-    "delegation.decision": _decisions,
-    "delegation.decision_file": _decisions,
+    "meetings.drop_matter": _sample_waiting_matters,
+    "meetings.written_annex": _sample_draft_annexes,
+    "delegation.decision": _sample_delegated_decisions,
+    "delegation.decision_file": _sample_delegated_decisions,
 }

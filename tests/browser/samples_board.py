@@ -17,14 +17,14 @@ from app.meetings.minutes.models import Extract, MinutesVersion
 Values = dict[str, Any]
 
 
-def _closed(session: Session) -> Iterator[Values]:
+def _sample_closed_postings(session: Session) -> Iterator[Values]:
     """The last notices that came down: a digital one and a physical one."""
     rows = select(Posting).where(Posting.closing_proof_id.is_not(None))
     for posting in session.scalars(rows.order_by(Posting.id.desc()).limit(2)):
         yield {"day": posting.meeting_on, "posting_id": posting.id}
 
 
-def _going(session: Session) -> Iterator[Values]:
+def _sample_meetings_with_recipients(session: Session) -> Iterator[Values]:
     """Yield the meetings whose paragraphs have dispatch recipients."""
     rows = select(Meeting.held_on).join(
         DispatchRecipient, DispatchRecipient.meeting_id == Meeting.id
@@ -33,7 +33,7 @@ def _going(session: Session) -> Iterator[Values]:
         yield {"day": day}
 
 
-def _sent(*ways: DeliveryMethod) -> Callable[[Session], Iterator[Values]]:
+def _sample_dispatches(*ways: DeliveryMethod) -> Callable[[Session], Iterator[Values]]:
     """Build a sampler for the first unposted dispatch sent by one of these channels."""
 
     def make(session: Session) -> Iterator[Values]:
@@ -51,12 +51,12 @@ def _sent(*ways: DeliveryMethod) -> Callable[[Session], Iterator[Values]]:
 
 
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
-    "publication.closing": _closed,
-    "publication.closing_file": _closed,
-    "dispatch.index": _going,
-    "dispatch.send": _going,
-    "dispatch.extract_file": _sent(DeliveryMethod.MAIL, DeliveryMethod.LETTER),
-    "dispatch.again": _sent(DeliveryMethod.MAIL),
-    "dispatch.posted": _sent(DeliveryMethod.LETTER),
+    "publication.closing": _sample_closed_postings,
+    "publication.closing_file": _sample_closed_postings,
+    "dispatch.index": _sample_meetings_with_recipients,
+    "dispatch.send": _sample_meetings_with_recipients,
+    "dispatch.extract_file": _sample_dispatches(DeliveryMethod.MAIL, DeliveryMethod.LETTER),
+    "dispatch.again": _sample_dispatches(DeliveryMethod.MAIL),
+    "dispatch.posted": _sample_dispatches(DeliveryMethod.LETTER),
 }
 WITH_A_QUESTION = {"dispatch.send": ("?p=61&p=62",)}

@@ -13,11 +13,13 @@ from app.kernel.core import clock
 Values = Iterable[dict[str, Any]]
 
 
-def _in(*ahead: int, **more: Any) -> Callable[[Session], Values]:
-    return lambda _session: [{"year": clock.today().year + one, **more} for one in ahead]
+def _sample_years_ahead(*offsets: int, **extra_values: Any) -> Callable[[Session], Values]:
+    return lambda _session: [
+        {"year": clock.today().year + offset, **extra_values} for offset in offsets
+    ]
 
 
-def _members(ahead: int) -> Callable[[Session], Values]:
+def _sample_member(ahead: int) -> Callable[[Session], Values]:
     def values(session: Session) -> Values:
         year = clock.today().year + ahead
         return [{"year": year, "member_id": queries.list_members(session, year)[-1].id}]
@@ -25,31 +27,33 @@ def _members(ahead: int) -> Callable[[Session], Values]:
     return values
 
 
-def _letters(session: Session) -> Values:
-    found = queries.find_contribution_year(session, clock.today().year)
+def _sample_contribution_letters(session: Session) -> Values:
+    contribution_year = queries.find_contribution_year(session, clock.today().year)
     return [
-        {"year": found.year, "member_id": one.member_id, "entry_id": entry.id}
-        for one in (found.contributions[:1] if found else ())
-        for entry in one.entries[:1]
+        {"year": contribution_year.year, "member_id": contribution.member_id, "entry_id": entry.id}
+        for contribution in (contribution_year.contributions[:1] if contribution_year else ())
+        for entry in contribution.entries[:1]
     ]
 
 
 BY_ENDPOINT: dict[str, Callable[[Session], Values]] = {
-    **dict.fromkeys(("outlook.year", "budget.year", "contributions.year"), _in(0, 1, 3)),
-    **dict.fromkeys(("outlook.workbook", "contributions.workbook"), _in(0)),
-    "outlook.row": _in(0, key="kostnader"),
+    **dict.fromkeys(
+        ("outlook.year", "budget.year", "contributions.year"), _sample_years_ahead(0, 1, 3)
+    ),
+    **dict.fromkeys(("outlook.workbook", "contributions.workbook"), _sample_years_ahead(0)),
+    "outlook.row": _sample_years_ahead(0, key="kostnader"),
     **{
-        f"budget.{name}": _in(1, number=1)
+        f"budget.{name}": _sample_years_ahead(1, number=1)
         for name in ("show", "write", "propose", "enter", "workbook", "word")
     },
-    **dict.fromkeys(("contributions.share_out", "contributions.ask"), _in(1)),
+    **dict.fromkeys(("contributions.share_out", "contributions.ask"), _sample_years_ahead(1)),
     **dict.fromkeys(
-        ("contributions.member", "contributions.decide", "contributions.remind"), _members(0)
+        ("contributions.member", "contributions.decide", "contributions.remind"), _sample_member(0)
     ),
-    "contributions.letter": _letters,
-    "consultation.year": _in(0, 1),
-    **dict.fromkeys(("consultation.proposal", "consultation.annex"), _in(1)),
-    **dict.fromkeys(("consultation.type_answer", "consultation.send_again"), _members(1)),
+    "contributions.letter": _sample_contribution_letters,
+    "consultation.year": _sample_years_ahead(0, 1),
+    **dict.fromkeys(("consultation.proposal", "consultation.annex"), _sample_years_ahead(1)),
+    **dict.fromkeys(("consultation.type_answer", "consultation.send_again"), _sample_member(1)),
     # A link that has lapsed; tests/integration/finance/budget follows one from its mail.
     **dict.fromkeys(
         ("consultation.by_link", "consultation.proposal_by_link"), lambda _: [{"token": "x" * 43}]

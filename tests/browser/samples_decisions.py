@@ -17,38 +17,41 @@ from app.site.public.domain import format_paragraph_slug
 Values = dict[str, Any]
 
 
-def _decisions(session: Session) -> Iterator[Values]:
+def _sample_decisions(session: Session) -> Iterator[Values]:
     """Yield each application's decision, and every § of the latest published minutes."""
     decided = select(Application).where(Application.decided_on.is_not(None))
-    for one in session.scalars(decided.order_by(Application.id)):
-        yield {"day": one.decided_on, "place": format_paragraph_slug(one.paragraph_label)}
+    for application in session.scalars(decided.order_by(Application.id)):
+        yield {
+            "day": application.decided_on,
+            "place": format_paragraph_slug(application.paragraph_label),
+        }
     latest = select(PublishedVersion).order_by(PublishedVersion.meeting_on.desc()).limit(1)
     for version in session.scalars(latest):
         for paragraph in version.data["paragrafer"]:
             yield {"day": version.meeting_on, "place": format_paragraph_slug(paragraph["nummer"])}
 
 
-def _numbers(session: Session) -> Iterator[Values]:
+def _sample_case_numbers(session: Session) -> Iterator[Values]:
     for number in session.scalars(select(Case.number).order_by(Case.id).limit(1)):
         yield {"number": number}
 
 
-def _rulings(session: Session) -> Iterator[Values]:
+def _sample_rulings(session: Session) -> Iterator[Values]:
     decided = select(Application).where(Application.decision_record_id.is_not(None))
     for application in session.scalars(decided.order_by(Application.id.desc()).limit(1)):
         yield {"case_id": application.case_id, "record_id": application.decision_record_id}
 
 
-def _findings(session: Session) -> list[Values]:
+def _sample_findings(session: Session) -> list[Values]:
     """Without a finding, the address leads to the list."""
     return [{"key": session.scalar(select(DecisionFinding.key).limit(1)) or "0" * 16}]
 
 
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
-    "decisions.show": _decisions,
+    "decisions.show": _sample_decisions,
     # Only somebody who has got a letter has a key; test_following goes all the way.
     "decisions.answer": lambda _session: [{"key": "a" * 43}],
-    "registry.numbered": _numbers,
-    "matters.ruling": _rulings,
-    "findings.review": _findings,
+    "registry.numbered": _sample_case_numbers,
+    "matters.ruling": _sample_rulings,
+    "findings.review": _sample_findings,
 }

@@ -16,34 +16,34 @@ from app.meetings.minutes.domain.terms import ATTESTED
 Values = dict[str, Any]
 
 
-def _attested(session: Session) -> Iterator[Values]:
+def _sample_attested_meetings(session: Session) -> Iterator[Values]:
     """One meeting in every state in which its minutes may be published."""
-    found: dict[object, date] = {}
+    day_by_state: dict[object, date] = {}
     rows = select(Meeting).where(Meeting.state.in_(sorted(ATTESTED))).order_by(Meeting.held_on)
     for meeting in session.scalars(rows):
-        found.setdefault(meeting.state, meeting.held_on)
-    yield from ({"day": day} for day in found.values())
+        day_by_state.setdefault(meeting.state, meeting.held_on)
+    yield from ({"day": day} for day in day_by_state.values())
 
 
-def _days(session: Session) -> Iterator[Values]:
+def _sample_published_days(session: Session) -> Iterator[Values]:
     """Every day with published minutes, and one without."""
     days = session.scalars(select(PublishedVersion.meeting_on).distinct())
     for day in (*sorted(days), date(2014, 1, 1)):
         yield {"year": day.year, "day": day}
 
 
-def _versions(session: Session) -> Iterator[Values]:
+def _sample_published_versions(session: Session) -> Iterator[Values]:
     rows = select(PublishedVersion).order_by(PublishedVersion.id)
-    for one in session.scalars(rows):
-        yield {"year": one.meeting_on.year, "day": one.meeting_on, "number": one.number}
+    for version in session.scalars(rows):
+        yield {"year": version.meeting_on.year, "day": version.meeting_on, "number": version.number}
 
 
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
-    "disclosure.show": _attested,
-    "disclosure.preview": _attested,
-    "disclosure.unpublish": _attested,
-    "published.newest": _days,
-    "published.version": _versions,
-    "published.word": _versions,
-    "published.pdf": _versions,
+    "disclosure.show": _sample_attested_meetings,
+    "disclosure.preview": _sample_attested_meetings,
+    "disclosure.unpublish": _sample_attested_meetings,
+    "published.newest": _sample_published_days,
+    "published.version": _sample_published_versions,
+    "published.word": _sample_published_versions,
+    "published.pdf": _sample_published_versions,
 }

@@ -13,39 +13,39 @@ from app.funding.initiatives.models import Initiative
 from app.funding.payments.models import Payment, PaymentList, PaymentRequest
 
 
-def _requests(session: Session) -> list[dict[str, Any]]:
+def _sample_payment_requests(session: Session) -> list[dict[str, Any]]:
     rows = session.scalars(select(PaymentRequest).order_by(PaymentRequest.id))
-    return [{"initiative_id": one.initiative_id, "number": one.number} for one in rows]
+    return [{"initiative_id": request.initiative_id, "number": request.number} for request in rows]
 
 
-def _initiatives(session: Session) -> list[dict[str, Any]]:
+def _sample_initiatives(session: Session) -> list[dict[str, Any]]:
     ids = session.scalars(select(Initiative.id).order_by(Initiative.id).limit(2))
-    return [{"initiative_id": one} for one in ids]
+    return [{"initiative_id": initiative_id} for initiative_id in ids]
 
 
-def _lists(session: Session) -> list[dict[str, Any]]:
-    return [{"number": one} for one in session.scalars(select(PaymentList.number))]
+def _sample_payment_lists(session: Session) -> list[dict[str, Any]]:
+    return [{"number": number} for number in session.scalars(select(PaymentList.number))]
 
 
-def _entered(session: Session) -> list[dict[str, Any]]:
+def _sample_manual_payments(session: Session) -> list[dict[str, Any]]:
     rows = session.scalars(select(Payment).filter_by(request_id=None).order_by(Payment.id).limit(1))
     return [
-        {"initiative_id": one.initiative_id, "kind": "betalning", "entry_id": one.id}
-        for one in rows
+        {"initiative_id": payment.initiative_id, "kind": "betalning", "entry_id": payment.id}
+        for payment in rows
     ]
 
 
 _MONEY = ("show", "workbook", "move", "earlier", "release", "repayment", "claim", "settle")
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
-    **{f"money.{name}": _initiatives for name in _MONEY},
-    "money.strike": _entered,
-    "requisitions.write": _initiatives,
-    "requisitions.show": _requests,
-    "requisitions.word": _requests,
+    **{f"money.{name}": _sample_initiatives for name in _MONEY},
+    "money.strike": _sample_manual_payments,
+    "requisitions.write": _sample_initiatives,
+    "requisitions.show": _sample_payment_requests,
+    "requisitions.word": _sample_payment_requests,
     "requisitions.evidence": lambda session: [
-        {**one, "file_id": 1} for one in _requests(session)[:1]
+        {**request_values, "file_id": 1} for request_values in _sample_payment_requests(session)[:1]
     ],
     "approvers.confirm": lambda session: [{"person_id": list_approvers(session)[0].person_id}],
-    "payments.show_list": _lists,
-    "payments.list_workbook": _lists,
+    "payments.show_list": _sample_payment_lists,
+    "payments.list_workbook": _sample_payment_lists,
 }

@@ -14,40 +14,46 @@ from app.reporting.goals.models import EquivalentsFile, GoalYear, GoodExample
 Maker = Callable[[Session], Iterable[dict[str, Any]]]
 
 
-def _of_years(values: Callable[[GoalYear], Iterable[dict[str, Any]]]) -> Maker:
+def _sample_per_goal_year(values: Callable[[GoalYear], Iterable[dict[str, Any]]]) -> Maker:
     def make(session: Session) -> Iterable[dict[str, Any]]:
         plans = session.scalars(select(GoalYear))
-        return [{"year": plan.year, **one} for plan in plans for one in values(plan)]
+        return [{"year": plan.year, **arguments} for plan in plans for arguments in values(plan)]
 
     return make
 
 
-def _examples(session: Session) -> Iterable[dict[str, Any]]:
+def _sample_examples(session: Session) -> Iterable[dict[str, Any]]:
     return [
-        {"year": one.year, "example_id": one.id} for one in session.scalars(select(GoodExample))
+        {"year": example.year, "example_id": example.id}
+        for example in session.scalars(select(GoodExample))
     ]
 
 
-def _files(session: Session) -> Iterable[dict[str, Any]]:
-    return [{"year": 2017, "file_id": one} for one in session.scalars(select(EquivalentsFile.id))]
+def _sample_files(session: Session) -> Iterable[dict[str, Any]]:
+    return [
+        {"year": 2017, "file_id": file_id}
+        for file_id in session.scalars(select(EquivalentsFile.id))
+    ]
 
 
-def _of_each_kind(plan: GoalYear) -> list[dict[str, Any]]:
-    kinds = {(one.aim.yardstick.scale, bool(one.indicator)): one for one in plan.goals}
-    return [{"goal_id": one.id} for one in kinds.values()]
+def _sample_goal_of_each_kind(plan: GoalYear) -> list[dict[str, Any]]:
+    goal_by_kind = {(goal.aim.yardstick.scale, bool(goal.indicator)): goal for goal in plan.goals}
+    return [{"goal_id": goal.id} for goal in goal_by_kind.values()]
 
 
-def _each(*makers: Maker) -> Maker:
+def _chain_samplers(*makers: Maker) -> Maker:
     return lambda session: [values for make in makers for values in make(session)]
 
 
-_YEARS = _of_years(lambda _plan: [{}])
-_DOCUMENTS = _of_years(lambda _plan: [{"name": one.value} for one in GoalDocument])
+_YEARS = _sample_per_goal_year(lambda _plan: [{}])
+_DOCUMENTS = _sample_per_goal_year(
+    lambda _plan: [{"name": document.value} for document in GoalDocument]
+)
 
 BY_ENDPOINT: dict[str, Maker] = {
-    "social_accounts.area": _of_years(lambda plan: [{}, {"area_id": plan.areas[0].id}]),
-    "social_accounts.goal": _of_years(lambda plan: [{}, {"goal_id": plan.goals[0].id}]),
-    "social_accounts.result": _of_years(_of_each_kind),
+    "social_accounts.area": _sample_per_goal_year(lambda plan: [{}, {"area_id": plan.areas[0].id}]),
+    "social_accounts.goal": _sample_per_goal_year(lambda plan: [{}, {"goal_id": plan.goals[0].id}]),
+    "social_accounts.result": _sample_per_goal_year(_sample_goal_of_each_kind),
     "social_accounts.intro": _YEARS,
     "social_accounts.make_final": _YEARS,
     "social_accounts.reopen": _YEARS,
@@ -55,11 +61,13 @@ BY_ENDPOINT: dict[str, Maker] = {
     "social_documents.word": _DOCUMENTS,
     "social_documents.excel": _DOCUMENTS,
     "social_documents.public_word": lambda _session: [],  # no year is final in that demonstration
-    "social_figures.measure": _of_years(lambda plan: [{}, {"measure_id": plan.measures[0].id}]),
+    "social_figures.measure": _sample_per_goal_year(
+        lambda plan: [{}, {"measure_id": plan.measures[0].id}]
+    ),
     "social_figures.scb_excel": _YEARS,
     "social_figures.read_file": _YEARS,
-    "social_figures.file": _files,
-    "good_examples.write": _each(_YEARS, _examples),
-    "good_examples.example": _examples,
-    "good_examples.remove": _examples,
+    "social_figures.file": _sample_files,
+    "good_examples.write": _chain_samplers(_YEARS, _sample_examples),
+    "good_examples.example": _sample_examples,
+    "good_examples.remove": _sample_examples,
 }

@@ -16,9 +16,11 @@ from app.meetings.minutes.models import MinutesVersion, Paragraph
 Values = dict[str, Any]
 
 
-def _immediate(session: Session) -> Iterator[Values]:
+def _sample_immediate_paragraphs(session: Session) -> Iterator[Values]:
     """The first § of the demonstration that has a frozen version of its own, and one without."""
-    own = select(MinutesVersion.paragraph_id).where(MinutesVersion.paragraph_id.is_not(None))
+    frozen_paragraph_ids = select(MinutesVersion.paragraph_id).where(
+        MinutesVersion.paragraph_id.is_not(None)
+    )
     rows = (
         select(Meeting.held_on, Paragraph.number)
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
@@ -26,12 +28,15 @@ def _immediate(session: Session) -> Iterator[Values]:
         .order_by(Paragraph.id)
         .limit(1)
     )
-    for condition in (Paragraph.id.in_(own), Paragraph.id.not_in(own)):
+    for condition in (
+        Paragraph.id.in_(frozen_paragraph_ids),
+        Paragraph.id.not_in(frozen_paragraph_ids),
+    ):
         for held_on, number in session.execute(rows.where(condition)):
             yield {"day": held_on, "number": number}
 
 
-def _voided(session: Session) -> Iterator[Values]:
+def _sample_voided_version(session: Session) -> Iterator[Values]:
     """The latest version that was unlocked, else the first that holds, which has no such page."""
     rows = (
         select(Meeting.held_on, MinutesVersion.id)
@@ -43,7 +48,7 @@ def _voided(session: Session) -> Iterator[Values]:
         yield {"day": held_on, "version_id": version_id}
 
 
-def _attested(session: Session) -> Iterator[Values]:
+def _sample_attested_paragraph(session: Session) -> Iterator[Values]:
     """A § of attested minutes."""
     states = (MeetingState.ATTESTED, MeetingState.POSTED, MeetingState.FINAL)
     rows = (
@@ -57,7 +62,7 @@ def _attested(session: Session) -> Iterator[Values]:
         yield {"day": held_on, "number": number}
 
 
-def _corrections(session: Session) -> Iterator[Values]:
+def _sample_correction(session: Session) -> Iterator[Values]:
     """The first rättelse, else a number that no rättelse has."""
     rows = (
         select(Meeting.held_on, Correction.number)
@@ -65,17 +70,17 @@ def _corrections(session: Session) -> Iterator[Values]:
         .order_by(Correction.id)
         .limit(1)
     )
-    found = [{"day": day, "number": number} for day, number in session.execute(rows)]
-    yield from found or _attested(session)
+    corrections = [{"day": day, "number": number} for day, number in session.execute(rows)]
+    yield from corrections or _sample_attested_paragraph(session)
 
 
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
-    "minutes.immediate": _immediate,
-    "minutes.immediate_word": _immediate,
-    "minutes.voided": _voided,
-    "minutes.voided_word": _voided,
-    "correction.new": _attested,
-    "correction.correction": _corrections,
-    "correction.word": _corrections,
-    "correction.sealed_pdf": _corrections,
+    "minutes.immediate": _sample_immediate_paragraphs,
+    "minutes.immediate_word": _sample_immediate_paragraphs,
+    "minutes.voided": _sample_voided_version,
+    "minutes.voided_word": _sample_voided_version,
+    "correction.new": _sample_attested_paragraph,
+    "correction.correction": _sample_correction,
+    "correction.word": _sample_correction,
+    "correction.sealed_pdf": _sample_correction,
 }

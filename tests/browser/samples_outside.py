@@ -18,40 +18,40 @@ from app.decisions.per_capsulam.models import (
 Values = dict[str, Any]
 
 
-def _questions(session: Session) -> Iterator[Values]:
-    for number in session.scalars(select(PerCapsulamDecision.id)):
-        yield {"decision_id": number}
+def _sample_decisions(session: Session) -> Iterator[Values]:
+    for decision_id in session.scalars(select(PerCapsulamDecision.id)):
+        yield {"decision_id": decision_id}
 
 
-def _papers(session: Session) -> Iterator[Values]:
-    for row in session.scalars(select(PerCapsulamPaper)):
-        yield {"decision_id": row.decision_id, "paper_id": row.id}
+def _sample_papers(session: Session) -> Iterator[Values]:
+    for paper in session.scalars(select(PerCapsulamPaper)):
+        yield {"decision_id": paper.decision_id, "paper_id": paper.id}
 
 
-def _places(session: Session) -> Iterator[Values]:
-    for row in session.scalars(select(PerCapsulamVoter)):
-        yield {"decision_id": row.decision_id, "voter_id": row.id}
+def _sample_voters(session: Session) -> Iterator[Values]:
+    for voter in session.scalars(select(PerCapsulamVoter)):
+        yield {"decision_id": voter.decision_id, "voter_id": voter.id}
 
 
-def _passkeys(session: Session) -> Iterator[Values]:
-    for number in session.scalars(select(Passkey.id)):
-        yield {"passkey_id": number}
+def _sample_passkeys(session: Session) -> Iterator[Values]:
+    for passkey_id in session.scalars(select(Passkey.id)):
+        yield {"passkey_id": passkey_id}
 
 
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
-    "accounts.remove_passkey": _passkeys,
+    "accounts.remove_passkey": _sample_passkeys,
     # The demonstration has no providers; association/test_outside_logins.py looks at these.
     **{
         f"accounts.{name}": lambda _session: []
         for name in ("outside_answer", "outside_keys", "review_identity", "unbind_identity")
     },
-    "per_capsulam.edit": _questions,
-    "per_capsulam.papers": _questions,
-    "per_capsulam.paper": _papers,
-    "per_capsulam.decision": _questions,
-    "per_capsulam.decision_file": _questions,
-    "per_capsulam.send": _questions,
-    "per_capsulam.answer": _questions,
-    "per_capsulam.call_in": _places,
-    "per_capsulam.withdraw": _questions,
+    "per_capsulam.edit": _sample_decisions,
+    "per_capsulam.papers": _sample_decisions,
+    "per_capsulam.paper": _sample_papers,
+    "per_capsulam.decision": _sample_decisions,
+    "per_capsulam.decision_file": _sample_decisions,
+    "per_capsulam.send": _sample_decisions,
+    "per_capsulam.answer": _sample_decisions,
+    "per_capsulam.call_in": _sample_voters,
+    "per_capsulam.withdraw": _sample_decisions,
 }

@@ -12,21 +12,27 @@ from app.site.record_requests.models import RecordRequest
 from app.site.web_register.queries import list_years
 
 
-def _requests(session: Session) -> Iterable[dict[str, Any]]:
-    return [{"record_request_id": key} for key in session.scalars(select(RecordRequest.id))]
+def _sample_record_requests(session: Session) -> Iterable[dict[str, Any]]:
+    return [
+        {"record_request_id": request_id}
+        for request_id in session.scalars(select(RecordRequest.id))
+    ]
 
 
-def _years(session: Session) -> Iterable[dict[str, Any]]:
+def _sample_years(session: Session) -> Iterable[dict[str, Any]]:
     return [{"year": list_years(session)[-1]}]
 
 
-def _kinds(_session: Session) -> Iterable[dict[str, Any]]:
+def _sample_record_kinds(_session: Session) -> Iterable[dict[str, Any]]:
     return [{"record_kind": "kallelser"}]
 
 
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
-    **{f"record_requests.{view}": _requests for view in ("show", "answer", "decide", "appeal")},
-    **{f"web_register.{view}": _years for view in ("show", "review", "export")},
-    **{f"retention.{view}": _kinds for view in ("edit_term", "dispose")},
+    **{
+        f"record_requests.{view}": _sample_record_requests
+        for view in ("show", "answer", "decide", "appeal")
+    },
+    **{f"web_register.{view}": _sample_years for view in ("show", "review", "export")},
+    **{f"retention.{view}": _sample_record_kinds for view in ("edit_term", "dispose")},
     "retention.document": lambda _session: [{"retention_document": "dokumenthanteringsplan"}],
 }

@@ -13,26 +13,26 @@ from app.funding.reports.domain import Period
 Maker = Callable[[Session], Iterable[dict[str, Any]]]
 
 
-def _reports(wanted: Callable[[Period], bool], **more: int) -> Maker:
+def _sample_reports(is_included: Callable[[Period], bool], **extra_values: int) -> Maker:
     def make(session: Session) -> Iterable[dict[str, Any]]:
         return {
-            (one.state, one.final, own.individual): {
-                "initiative_id": own.initiative.id,
-                "number": one.number,
-                **more,
+            (period.state, period.final, schedule.individual): {
+                "initiative_id": schedule.initiative.id,
+                "number": period.number,
+                **extra_values,
             }
-            for own in queries.list_all_schedules(session)
-            for one in own.periods
-            if wanted(one) and (one == own.owed or not one.unsent)
+            for schedule in queries.list_all_schedules(session)
+            for period in schedule.periods
+            if is_included(period) and (period == schedule.owed or not period.unsent)
         }.values()
 
     return make
 
 
 BY_ENDPOINT: dict[str, Maker] = {
-    "reports.report": _reports(lambda _one: True),
-    "reports.write": _reports(lambda one: one.owed),
-    "reports.check": _reports(lambda one: one.owed),
-    "reports.word": _reports(lambda one: one.state in {"sent", "accepted"}, serial=1),
+    "reports.report": _sample_reports(lambda _one: True),
+    "reports.write": _sample_reports(lambda period: period.owed),
+    "reports.check": _sample_reports(lambda period: period.owed),
+    "reports.word": _sample_reports(lambda period: period.state in {"sent", "accepted"}, serial=1),
     "figures.edit": lambda _session: [{"key": "work"}, {"key": "ny-remittent"}],
 }

@@ -15,7 +15,7 @@ from app.meetings.minutes.models import MinutesVersion
 Values = dict[str, Any]
 
 
-def _versions(session: Session) -> Iterator[Values]:
+def _sample_versions(session: Session) -> Iterator[Values]:
     """The first version that was frozen of all, and the latest: attested and waiting."""
     rows = (
         select(Meeting.held_on, MinutesVersion.id)
@@ -28,19 +28,19 @@ def _versions(session: Session) -> Iterator[Values]:
             yield {"day": held_on, "version_id": version_id}
 
 
-def _days(session: Session) -> Iterator[Values]:
-    for values in _versions(session):
+def _sample_days(session: Session) -> Iterator[Values]:
+    for values in _sample_versions(session):
         yield {"day": values["day"]}
 
 
-def _drafts(session: Session) -> Iterator[Values]:
+def _sample_draft_minutes(session: Session) -> Iterator[Values]:
     days = select(Meeting.held_on).filter_by(state=MeetingState.MINUTES_DRAFTING)
     for held_on in session.scalars(days.order_by(Meeting.held_on).limit(1)):
         yield {"day": held_on}
 
 
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
-    "review.draft": _drafts,
-    "review.newest": _days,
-    "review.review": _versions,
+    "review.draft": _sample_draft_minutes,
+    "review.newest": _sample_days,
+    "review.review": _sample_versions,
 }

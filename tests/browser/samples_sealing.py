@@ -13,16 +13,16 @@ from app.documents.sealing.models import PdfExport
 Values = dict[str, Any]
 
 
-def _exports(session: Session) -> Iterator[Values]:
+def _sample_exports(session: Session) -> Iterator[Values]:
     """Yield one PDF export per state in the demo, and one id that does not exist."""
-    found: dict[object, int] = {}
+    export_id_by_state: dict[object, int] = {}
     for export in session.scalars(select(PdfExport).order_by(PdfExport.id)):
-        found.setdefault(export.state, export.id)
-    yield from ({"export_id": export_id} for export_id in found.values())
+        export_id_by_state.setdefault(export.state, export.id)
+    yield from ({"export_id": export_id} for export_id in export_id_by_state.values())
     yield {"export_id": 999999}
 
 
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
-    "sealing.pdf": _exports,
-    "sealing.pdf_file": _exports,
+    "sealing.pdf": _sample_exports,
+    "sealing.pdf_file": _sample_exports,
 }

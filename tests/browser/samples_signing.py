@@ -14,7 +14,7 @@ from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph
 Values = dict[str, Any]
 
 
-def _versions(session: Session) -> Iterator[tuple[MinutesVersion, Values]]:
+def _iter_frozen_versions(session: Session) -> Iterator[tuple[MinutesVersion, Values]]:
     """The newest frozen version in every state of a meeting, and every § by itself."""
     rows = (
         select(MinutesVersion, Meeting, Paragraph.number)
@@ -23,46 +23,48 @@ def _versions(session: Session) -> Iterator[tuple[MinutesVersion, Values]]:
         .where(MinutesVersion.voided_at.is_(None))
         .order_by(MinutesVersion.id.desc())
     )
-    seen = set()
+    seen_states = set()
     for version, meeting, number in session.execute(rows):
         if number is not None:
             yield version, {"day": meeting.held_on, "number": number}
-        elif meeting.state not in seen:
-            seen.add(meeting.state)
+        elif meeting.state not in seen_states:
+            seen_states.add(meeting.state)
             yield version, {"day": meeting.held_on}
 
 
-def _pages(session: Session) -> Iterator[Values]:
-    for _, values in _versions(session):
+def _sample_signing_pages(session: Session) -> Iterator[Values]:
+    for _, values in _iter_frozen_versions(session):
         yield values
 
 
-def _files(session: Session) -> Iterator[Values]:
-    for version, values in _versions(session):
-        given = select(Attestation.person_id).where(Attestation.minutes_version_id == version.id)
-        person_id = session.scalars(given.order_by(Attestation.id)).first()
+def _sample_scans(session: Session) -> Iterator[Values]:
+    for version, values in _iter_frozen_versions(session):
+        signer_query = select(Attestation.person_id).where(
+            Attestation.minutes_version_id == version.id
+        )
+        person_id = session.scalars(signer_query.order_by(Attestation.id)).first()
         yield {**values, "person_id": person_id or 999999}
 
 
-def _asked(session: Session) -> Iterator[Values]:
+def _sample_signing_requests(session: Session) -> Iterator[Values]:
     """Yield a missing request id, since the demo offers no external signing service."""
-    for _, values in _versions(session):
+    for _, values in _iter_frozen_versions(session):
         yield {**values, "request_id": 999999}
 
 
-def _returned(session: Session) -> Iterator[Values]:
+def _sample_signed_files(session: Session) -> Iterator[Values]:
     """Yield a missing file id, since nothing in the demo was signed externally."""
-    for _, values in _versions(session):
+    for _, values in _iter_frozen_versions(session):
         yield {**values, "file_id": 999999}
 
 
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
-    "signing.attestation": _pages,
-    "signing.frozen_word": _pages,
-    "signing.word": _pages,
-    "signing.scan": _files,
-    "signing.replace_scan": _files,
-    "signing.go_to_remote": _asked,
-    "signing.signed_file": _returned,
-    "signing.signed_pdf": _returned,
+    "signing.attestation": _sample_signing_pages,
+    "signing.frozen_word": _sample_signing_pages,
+    "signing.word": _sample_signing_pages,
+    "signing.scan": _sample_scans,
+    "signing.replace_scan": _sample_scans,
+    "signing.go_to_remote": _sample_signing_requests,
+    "signing.signed_file": _sample_signed_files,
+    "signing.signed_pdf": _sample_signed_files,
 }

@@ -15,43 +15,49 @@ Values = dict[str, Any]
 Maker = Callable[[Session], Iterable[Values]]
 
 
-def _each(more: Callable[[YearDocument], list[Values]]) -> Maker:
-    def addresses(session: Session) -> Iterator[Values]:
-        for one in queries.list_documents(session):
-            at = {"year": one.year, "name": KIND_PATHS[one.kind]}
-            yield from (at | values for values in more(one))
+def _sample_per_document(list_extra_values: Callable[[YearDocument], list[Values]]) -> Maker:
+    def sample(session: Session) -> Iterator[Values]:
+        for document in queries.list_documents(session):
+            document_values = {"year": document.year, "name": KIND_PATHS[document.kind]}
+            yield from (document_values | values for values in list_extra_values(document))
 
-    return addresses
+    return sample
 
 
-def _also_unbegun(session: Session) -> Iterator[Values]:
-    yield from _each(lambda _one: [{}])(session)
+def _sample_documents_and_one_not_started(session: Session) -> Iterator[Values]:
+    yield from _sample_per_document(lambda _one: [{}])(session)
     yield {"year": 2010, "name": "arsredovisning"}
 
 
 _PAGES = """read word workbook new_section discard annexes checks freeze reopen place decision sign
 on_paper excuse correct send audit discharges public_file cover new_annex"""
-_SECTIONS = _each(lambda one: [{"section_id": one.sections[-1].id}])
+_SECTIONS = _sample_per_document(lambda document: [{"section_id": document.sections[-1].id}])
 
-_AUDITS = _each(lambda one: [{"file_id": report.file_id} for report in one.audits[:1]])
+_AUDITS = _sample_per_document(
+    lambda document: [{"file_id": report.file_id} for report in document.audits[:1]]
+)
 
 BY_ENDPOINT: dict[str, Maker] = {
-    **{f"annual_report.{page}": _each(lambda _one: [{}]) for page in _PAGES.split()},
-    "annual_report.document": _also_unbegun,
+    **{f"annual_report.{page}": _sample_per_document(lambda _one: [{}]) for page in _PAGES.split()},
+    "annual_report.document": _sample_documents_and_one_not_started,
     "annual_report.section": _SECTIONS,
     "annual_report.remove_section": _SECTIONS,
     "annual_report.new_picture": _SECTIONS,
-    "annual_report.picture": _each(
-        lambda one: [{"picture_id": row.id} for row in one.pictures[:1]]
+    "annual_report.picture": _sample_per_document(
+        lambda document: [{"picture_id": row.id} for row in document.pictures[:1]]
     ),
-    "annual_report.initiative": _each(
-        lambda one: [{"initiative_id": int(key)} for key in list(one.initiative_reviews)[:1]]
+    "annual_report.initiative": _sample_per_document(
+        lambda document: [
+            {"initiative_id": int(key)} for key in list(document.initiative_reviews)[:1]
+        ]
     ),
     "annual_report.remove_audit": _AUDITS,
     "annual_report.publish_audit": _AUDITS,
     "annual_report.public_audit": _AUDITS,
-    "annual_report.file": _each(lambda one: [{"file_id": one.frozen_id}] if one.frozen else []),
-    "annual_report.discharge": _each(
-        lambda one: [{"member_id": row.member_id} for row in one.discharges[:1]]
+    "annual_report.file": _sample_per_document(
+        lambda document: [{"file_id": document.frozen_id}] if document.frozen else []
+    ),
+    "annual_report.discharge": _sample_per_document(
+        lambda document: [{"member_id": row.member_id} for row in document.discharges[:1]]
     ),
 }

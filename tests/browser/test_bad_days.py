@@ -23,23 +23,23 @@ EDITOR = f"/sammantraden/{DAY}/protokoll/skriv"
 NOTES = "Anteckningar efter beslutet"
 
 
-def planned(session):
+def load_planned_meeting(session):
     """Load the meeting with its agenda, not yet summoned."""
     cast = load_association(session)
     seed_summons.plan_meeting(session, actor=cast.director, body_id=cast.board.id)
 
 
-def in_session(session):
+def load_meeting_in_session(session):
     """Load the meeting while it is held."""
-    play(session, MeetingState.IN_SESSION)
+    load_meeting_in_state(session, MeetingState.IN_SESSION)
 
 
-def frozen(session):
+def load_frozen_minutes(session):
     """Load the meeting with minutes that wait for signatures."""
-    play(session, MeetingState.FROZEN)
+    load_meeting_in_state(session, MeetingState.FROZEN)
 
 
-def play(session, state):
+def load_meeting_in_state(session, state):
     cast = load_association(session)
     player = Player(cast)
     meeting = seed_summons.plan_meeting(session, actor=cast.director, body_id=cast.board.id)
@@ -57,11 +57,11 @@ def at_the_meeting(clock):
     clock.stop(f"{DAY}T10:00")
 
 
-def state(visitor):
+def locate_save_state(visitor):
     return visitor.page.locator("[data-save-state]")
 
 
-def copies(visitor):
+def list_local_copies(visitor):
     return visitor.page.evaluate("Object.keys(localStorage)")
 
 
@@ -69,7 +69,7 @@ def copies(visitor):
 def test_two_people_who_write_the_same_paragraph_see_both_texts(
     open_house, at_the_meeting, scripts
 ):
-    house = open_house(in_session, scripts=scripts)
+    house = open_house(load_meeting_in_session, scripts=scripts)
     helena, jonas = house.visitor("helena"), house.visitor("jonas")
     for visitor in (helena, jonas):
         visitor.goto(f"{EDITOR}/8")
@@ -94,7 +94,7 @@ def test_two_people_who_write_the_same_paragraph_see_both_texts(
 def test_ones_own_text_can_replace_the_other_and_the_other_is_still_in_the_events(
     open_house, at_the_meeting
 ):
-    house = open_house(in_session)
+    house = open_house(load_meeting_in_session)
     helena, jonas = house.visitor("helena"), house.visitor("jonas")
     for visitor in (helena, jonas):
         visitor.goto(f"{EDITOR}/8")
@@ -112,7 +112,7 @@ def test_ones_own_text_can_replace_the_other_and_the_other_is_still_in_the_event
     helena.told("Frågan tas upp igen i maj.")
 
 
-def lapse(app):
+def revoke_login_sessions(app):
     """Close every open session, as the office can, or as time does."""
     with Session(app.extensions["engine"]) as session:
         session.execute(update(LoginSession).values(revoked_at=kernel_clock.now()))
@@ -120,15 +120,15 @@ def lapse(app):
 
 
 @pytest.mark.parametrize("scripts", [True, False], ids=["with scripts", "without scripts"])
-def test_a_login_that_lapses_while_writing_costs_no_word(open_house, app, at_the_meeting, scripts):
-    house = open_house(in_session, scripts=scripts)
+def test_session_expiry_while_writing_loses_no_text(open_house, app, at_the_meeting, scripts):
+    house = open_house(load_meeting_in_session, scripts=scripts)
     helena = house.visitor("helena")
     helena.goto(f"{EDITOR}/8")
-    lapse(app)
+    revoke_login_sessions(app)
 
     helena.fill(NOTES, "Styrelsen tackar LSG för rapporten.")
     if scripts:
-        expect(state(helena)).to_contain_text("Inloggningen har gått ut")
+        expect(locate_save_state(helena)).to_contain_text("Inloggningen har gått ut")
     helena.press("Spara", "Logga in igen")
     helena.told("Det du skrev finns kvar på den här sidan")
     helena.fill("E-postadress", "helena@klubba.example")
@@ -145,26 +145,26 @@ def test_a_login_that_lapses_while_writing_costs_no_word(open_house, app, at_the
 
 
 def test_what_is_written_without_net_is_saved_when_it_is_back(open_house, at_the_meeting):
-    helena = open_house(in_session).visitor("helena")
+    helena = open_house(load_meeting_in_session).visitor("helena")
     helena.goto(f"{EDITOR}/8")
     helena.page.wait_for_load_state("networkidle")
     helena.context.set_offline(True)
 
     helena.fill(NOTES, "Skrivet på tåget.")
-    expect(state(helena)).to_have_text("Ingen kontakt – sparat på den här enheten")
+    expect(locate_save_state(helena)).to_have_text("Ingen kontakt – sparat på den här enheten")
     helena.page.get_by_role("button", name="Spara", exact=True).click()  # stays on the page
     expect(helena.field(NOTES)).to_have_text("Skrivet på tåget.")
-    assert len(copies(helena)) == 1
+    assert len(list_local_copies(helena)) == 1
 
     helena.context.set_offline(False)
-    expect(state(helena)).to_have_text(acts.SAVED)
-    assert copies(helena) == []
+    expect(locate_save_state(helena)).to_have_text(acts.SAVED)
+    assert list_local_copies(helena) == []
     helena.page.reload()
     expect(helena.field(NOTES)).to_have_text("Skrivet på tåget.")
 
 
 def test_the_minutes_are_written_with_the_keyboard_alone(open_house, at_the_meeting):
-    helena = open_house(in_session).visitor("helena")
+    helena = open_house(load_meeting_in_session).visitor("helena")
     page = helena.page
     heading = page.locator(".entry-open h2").first
     helena.goto(f"{EDITOR}/5")
@@ -192,7 +192,7 @@ def test_the_minutes_are_written_with_the_keyboard_alone(open_house, at_the_meet
 
 def test_the_agenda_is_put_in_order_with_the_keyboard_alone(open_house, clock):
     clock.stop("2017-02-13T09:00")
-    helena = open_house(planned).visitor("helena")
+    helena = open_house(load_planned_meeting).visitor("helena")
     helena.goto(AGENDA, "Dagordning")
     page, moved = helena.page, seed_summons.ITEMS[4].heading
 
@@ -213,9 +213,9 @@ def test_the_agenda_is_put_in_order_with_the_keyboard_alone(open_house, clock):
     expect(helena.field("Rubrik, ärende 7")).to_have_value(moved)
 
 
-def test_a_meeting_that_cannot_be_is_refused_with_what_was_typed(open_house, clock):
+def test_invalid_meeting_is_rejected_and_the_input_kept(open_house, clock):
     clock.stop("2017-02-13T09:00")
-    helena = open_house(acts.association_only, scripts=False).visitor("helena")
+    helena = open_house(acts.load_association_only, scripts=False).visitor("helena")
     helena.goto("/sammantraden/nytt", "Planera sammanträde")
     helena.fill("Datum", "2017-06-31")
     helena.fill("Börjar", "15:00")
@@ -234,9 +234,9 @@ def test_a_meeting_that_cannot_be_is_refused_with_what_was_typed(open_house, clo
     helena.press("Planera sammanträdet", "Dagordning 30 juni 2017")
 
 
-def test_a_file_that_is_not_what_it_says_is_refused(open_house, clock):
+def test_file_whose_content_does_not_match_its_extension_is_rejected(open_house, clock):
     clock.stop("2017-02-13T09:00")
-    helena = open_house(planned).visitor("helena")
+    helena = open_house(load_planned_meeting).visitor("helena")
     helena.goto(AGENDA, "Dagordning")
     agenda.open_item(helena, seed_summons.ITEMS[6].heading)
 
@@ -251,7 +251,7 @@ def test_a_file_of_50_mb_is_refused_with_advice_and_costs_no_text(
     open_house, clock, tmp_path, scripts
 ):
     clock.stop("2017-02-13T09:00")
-    helena = open_house(planned, scripts=scripts).visitor("helena")
+    helena = open_house(load_planned_meeting, scripts=scripts).visitor("helena")
     large = tmp_path / "arsredovisning.pdf"
     with large.open("wb") as file:
         file.write(b"%PDF-1.4\n")
@@ -276,24 +276,27 @@ def test_a_file_of_50_mb_is_refused_with_advice_and_costs_no_text(
 
 def test_nobody_attests_twice(open_house, clock):
     clock.stop("2017-03-02T10:00")
-    house = open_house(frozen)
+    house = open_house(load_frozen_minutes)
     ingrid = house.visitor("ingrid")
     ingrid.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
-    other = acts.Visitor(ingrid.context.new_page(), house.look)
-    other.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
-    for page, after in ((ingrid, "Protokoll från den"), (other, "Justering av protokollet")):
+    second_tab = acts.Visitor(ingrid.context.new_page(), house.look)
+    second_tab.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
+    for page, next_heading in (
+        (ingrid, "Protokoll från den"),
+        (second_tab, "Justering av protokollet"),
+    ):
         page.confirm()
-        page.press(re.compile("^Justera protokollet §"), after)
+        page.press(re.compile("^Justera protokollet §"), next_heading)
 
-    other.told("Ingrid Sandahl har redan justerat protokollet.")
-    other.told("1 av 3 har justerat protokollet")
-    signed = other.page.get_by_role("row", name=re.compile("Ingrid Sandahl"))
+    second_tab.told("Ingrid Sandahl har redan justerat protokollet.")
+    second_tab.told("1 av 3 har justerat protokollet")
+    signed = second_tab.page.get_by_role("row", name=re.compile("Ingrid Sandahl"))
     expect(signed).to_contain_text("Justerat tors 2 mars 2017")
 
 
 def test_the_wrong_password_attests_nothing(open_house, clock):
     clock.stop("2017-03-02T10:00")
-    ingrid = open_house(frozen).visitor("ingrid")
+    ingrid = open_house(load_frozen_minutes).visitor("ingrid")
     ingrid.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
     ingrid.confirm()
     ingrid.fill("Ditt lösenord", "fel lösenord")

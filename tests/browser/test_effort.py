@@ -13,7 +13,7 @@ from app.association.accounts.domain import compute_totp_counter
 from app.association.accounts.services import strong
 from app.devtools.seed_minutes_play import one_page_pdf
 from tests.browser import acts, agenda
-from tests.browser.association.test_set_up import PASSWORD, log_in, nothing
+from tests.browser.association.test_set_up import PASSWORD, load_nothing, log_in
 from tests.browser.counting import Counter, Installation
 
 KOMMUN, REGION = "Älvsta kommun", "Region Västerbotten"
@@ -43,21 +43,24 @@ ITEMS = {  # with the six standing items, the group's report and the application
 }
 
 
-def address_of(name):
-    user = name.lower().replace(" ", "-").replace("ö", "o").replace("é", "e")
-    return f"post@{user}.example"
+def build_email_address(name):
+    domain_label = name.lower().replace(" ", "-").replace("ö", "o").replace("é", "e")
+    return f"post@{domain_label}.example"
 
 
-def list_in_word(board, group=()):
+def build_people_docx(board, group=()):
     document = docx.Document()
-    for heading, head, people in (
+    for heading, column_names, people in (
         ("Styrelsen", ("Namn", "Uppdrag", "Utsedd av"), board),
         (GROUP_NAME, ("Namn", "Organisation"), group),
     ):
         if people:
             document.add_heading(heading)
-            table = document.add_table(0, len(head) + 1)
-            for row in ((*head, "E-post"), *((*each, address_of(each[0])) for each in people)):
+            table = document.add_table(0, len(column_names) + 1)
+            for row in (
+                (*column_names, "E-post"),
+                *((*person, build_email_address(person[0])) for person in people),
+            ):
                 for cell, text in zip(table.add_row().cells, row, strict=True):
                     cell.text = text
     content = io.BytesIO()
@@ -72,25 +75,25 @@ def test_the_whole_chain_from_an_empty_installation(chromium, tmp_path, record_p
     counter = Counter(director)
     with closing(house):
         with klubba.running("2027-02-10T09:00+01:00"):
-            set_up(director)
-            read_people(director, counter, BOARD + SUBSTITUTES, GROUP)
+            set_up_association(director)
+            import_people(director, counter, BOARD + SUBSTITUTES, GROUP)
             open_call(director)
-            apply(house.visitor(), klubba)
+            submit_application(house.visitor(), klubba)
             ask_for_opinions(director)
             for name, _ in GROUP[:3]:
                 assert give_opinion(house.visitor(), klubba, name).clicks <= 2  # and the e-mail's
             report_and_propose(director)
             before = counter.total
-            plan(director)
+            plan_meeting(director)
             write_agenda(director, counter)
             send_summons(director)
             summons = counter.total - before
         with klubba.running("2027-02-24T12:10+01:00"):
             director.goto("/logga-in")
-            log_in(director, address_of(DIRECTOR))
+            log_in(director, build_email_address(DIRECTOR))
             before = counter.total
             write_minutes(director)
-            lock(director)
+            lock_minutes(director)
             minutes = counter.total - before
             for name in ("Bengt Alvik", "Kjell Asp"):
                 assert sign_from_email(house.visitor(), klubba, name).pages <= 4
@@ -107,30 +110,30 @@ def test_the_whole_chain_from_an_empty_installation(chromium, tmp_path, record_p
 
 def test_a_small_association_holds_a_meeting(open_house, clock, record_property):
     clock.stop("2027-02-10T09:00")
-    director = open_house(nothing).visitor()
+    director = open_house(load_nothing).visitor()
     counter = Counter(director)
-    set_up(director, without="Ansökningar och insatser")
-    read_people(director, counter, BOARD)
+    set_up_association(director, without="Ansökningar och insatser")
+    import_people(director, counter, BOARD)
     director.menu("Översikt")
     before = counter.total
 
-    plan(director)
+    plan_meeting(director)
     add_items(director, list(ITEMS)[:3])
     for number in (5, 6, 7):
-        with agenda.changing(director):
+        with agenda.expect_agenda_update(director):
             director.page.get_by_label(f"Rubrik, ärende {number}").press("Enter")
-        acts.clauses(director, ["godkänna förslaget"])
+        acts.fill_clauses(director, ["godkänna förslaget"])
     send_summons(director)
     summons = counter.total - before
     clock.stop("2027-02-25T09:00")
     director.goto("/logga-in")
-    log_in(director, address_of(DIRECTOR))
+    log_in(director, build_email_address(DIRECTOR))
     before = counter.total
     director.link("Skriv protokollet från sammanträdet")
     director.press("Påbörja protokollet", "Protokoll")
     choose_attester(director)
     director.press("Besluta enligt förslagen")
-    lock(director)
+    lock_minutes(director)
     with director.page.expect_download():
         director.page.get_by_role("link", name="Hämta dokumentet som Word").click()
     counter.choose_file(director.field("Skannad undertecknad sida"), "sida.pdf", one_page_pdf("1"))
@@ -143,8 +146,8 @@ def test_a_small_association_holds_a_meeting(open_house, clock, record_property)
     assert 10 < summons.clicks + minutes.clicks <= 15
 
 
-def pick(visitor, words):
-    visitor.page.get_by_role("radio", name=re.compile(f"^{words}")).first.check()
+def choose_radio_by_prefix(visitor, prefix):
+    visitor.page.get_by_role("radio", name=re.compile(f"^{prefix}")).first.check()
 
 
 def choose_password(visitor, button):
@@ -153,13 +156,13 @@ def choose_password(visitor, button):
     visitor.press(button)
 
 
-def give_name(visitor, name):
+def fill_name_and_email(visitor, name):
     visitor.fill("Förnamn", name.split()[0])
     visitor.fill("Efternamn", name.split()[1])
-    visitor.fill("E-postadress", address_of(name))
+    visitor.fill("E-postadress", build_email_address(name))
 
 
-def set_up(director, without=""):
+def set_up_association(director, without=""):
     director.goto("/")
     director.link("Börja")
     director.fill("Förbundets namn", "Samordningsförbundet Älvsta")
@@ -174,15 +177,15 @@ def set_up(director, without=""):
     if without:
         director.page.get_by_label(without).uncheck()
     director.press("Spara och fortsätt")
-    give_name(director, DIRECTOR)
+    fill_name_and_email(director, DIRECTOR)
     director.press("Spara och fortsätt")
     choose_password(director, "Skapa förbundet")
 
 
-def read_people(director, counter, board, group=()):
+def import_people(director, counter, board, group=()):
     director.link("Importera")
     director.page.get_by_role("radio", name="Personer och uppdrag").check()
-    counter.choose_file(director.field("Filer"), "Personer.docx", list_in_word(board, group))
+    counter.choose_file(director.field("Filer"), "Personer.docx", build_people_docx(board, group))
     director.press("Förhandsgranska")
     if group:
         director.page.locator(".understood").get_by_label("Uppdrag").locator(
@@ -198,18 +201,18 @@ def open_call(director):
     director.link("Skapa en utlysning")
     director.fill("Rubrik", "Medel 2027")
     director.fill("Ändamål", "Insatser som ger samordnat stöd.")
-    pick(director, "Ansökan som bilaga")
+    choose_radio_by_prefix(director, "Ansökan som bilaga")
     director.press("Spara utlysningen")
     director.press("Publicera utlysningen")
 
 
-def apply(applicant, klubba):
+def submit_application(applicant, klubba):
     applicant.goto("/sok-medel")
     applicant.link("Medel 2027")
     applicant.link("Påbörja ansökan")
-    give_name(applicant, APPLICANT)
+    fill_name_and_email(applicant, APPLICANT)
     applicant.press("Skicka länken")
-    applicant.goto(klubba.find_link(address_of(APPLICANT), "/sok-medel/borja/"))
+    applicant.goto(klubba.find_link(build_email_address(APPLICANT), "/sok-medel/borja/"))
     applicant.press("Gå vidare")
     choose_password(applicant, "Spara lösenordet")
     applicant.link("Fortsätt skriva")
@@ -219,7 +222,7 @@ def apply(applicant, klubba):
     for row, role in enumerate(("Kontaktperson", "Behörig firmatecknare")):
         applicant.field(role).nth(row).check()
         applicant.field("Namn").nth(row).fill(APPLICANT)
-        applicant.field("E-postadress").nth(row).fill(address_of(APPLICANT))
+        applicant.field("E-postadress").nth(row).fill(build_email_address(APPLICANT))
     applicant.press("Spara och fortsätt")
     applicant.fill("Insatsens namn", INITIATIVE)
     applicant.choose("Individinriktad")
@@ -252,8 +255,8 @@ def ask_for_opinions(director):
 
 def give_opinion(member, klubba, name):
     counter = Counter(member)
-    member.goto(klubba.find_link(address_of(name), "/svara/yttrande/"))
-    pick(member, "Tillstyrker")
+    member.goto(klubba.find_link(build_email_address(name), "/svara/yttrande/"))
+    choose_radio_by_prefix(member, "Tillstyrker")
     member.press("Skicka yttrandet")
     member.told("Yttrandet är lämnat.")
     return counter.total
@@ -269,7 +272,7 @@ def report_and_propose(director):
     director.press("Spara förslaget")
 
 
-def plan(director):
+def plan_meeting(director):
     director.menu("Möten")
     director.link("Planera sammanträde")
     director.fill("Datum", "2027-02-24")
@@ -280,7 +283,7 @@ def plan(director):
 
 
 def add_items(director, headings):
-    with agenda.changing(director):
+    with agenda.expect_agenda_update(director):
         director.fill("Nytt ärende", "\n".join(headings))
         director.field("Nytt ärende").press("Enter")
 
@@ -290,15 +293,15 @@ def write_agenda(director, counter):
     for heading, files in ITEMS.items():
         agenda.open_item(director, heading)
         director.fill("Bakgrund", f"Kansliet redovisar {heading.lower()}.")
-        acts.clauses(director, ["godkänna förslaget"])
+        acts.fill_clauses(director, ["godkänna förslaget"])
         for name in files:
-            with agenda.changing(director):
+            with agenda.expect_agenda_update(director):
                 counter.choose_file(director.page.locator("#file"), name, one_page_pdf(name))
     agenda.open_item(director, REPORT)
     director.select("Ärendetyp", "Rapport från beredande grupp")
     director.press(re.compile(f"^Lägg till.*{INITIATIVE}"))
     director.press("Bifoga")
-    assert len(agenda.headings(director)) == 13
+    assert len(agenda.list_headings(director)) == 13
     expect(director.page.locator("a.file")).to_have_count(7)
 
 
@@ -333,7 +336,7 @@ def write_minutes(director):
     director.told("13 av 13 paragrafer klara")
 
 
-def lock(director):
+def lock_minutes(director):
     director.link("Lås protokollet")
     director.press(re.compile("ås protokollet och numrera"), "Justering")
 
@@ -349,7 +352,7 @@ def sign(signer, klubba):
 
 def sign_from_email(signer, klubba, name):
     counter = Counter(signer)
-    signer.goto(klubba.find_link(address_of(name), "/svara/konto/"))
+    signer.goto(klubba.find_link(build_email_address(name), "/svara/konto/"))
     choose_password(signer, "Spara lösenordet")
     sign(signer, klubba)
     return counter.total

@@ -31,16 +31,20 @@ ROLES = {
 ALL, REST = "", "the rest"
 PARTS = ("applications", "meetings", "minutes", REST)
 CASES = [("director", part) for part in PARTS] + [(r, ALL) for r in ROLES if r != "director"]
-addresses = cache(samples.addresses)  # nobody changes the demonstration
+addresses = cache(samples.list_sample_urls)  # nobody changes the demonstration
 
 
 def test_every_route_has_sample_values(demonstration):
-    missing = [r.rule for r in samples.routes(demonstration.app) if samples.maker_of(r) is None]
+    missing = [
+        route.rule
+        for route in samples.list_get_routes(demonstration.app)
+        if samples.find_sampler(route) is None
+    ]
 
     assert not missing, f"add sample values to {samples.__name__} for {missing}"
 
 
-def browser_of(app: Flask, key: str) -> HtmlClient:
+def create_signed_in_client(app: Flask, key: str) -> HtmlClient:
     """Return a page-checking client, signed in as the demo user ``key`` if given."""
     client = app.test_client()
     client.response_wrapper = Page
@@ -53,13 +57,13 @@ def browser_of(app: Flask, key: str) -> HtmlClient:
     return client
 
 
-def belongs(endpoint: str, part: str) -> bool:
+def is_in_part(endpoint: str, part: str) -> bool:
     """Say whether a route belongs to a part of the pages."""
     package = endpoint.partition(".")[0]
     return part in {ALL, package if package in PARTS else REST}
 
 
-class Met(NamedTuple):
+class FetchedPage(NamedTuple):
     """A path, its status, and the element signatures of its main part and its frame."""
 
     path: str
@@ -68,37 +72,39 @@ class Met(NamedTuple):
     frame: tuple[str, ...]
 
 
-def made_of(page: Page) -> tuple[tuple[str, ...], tuple[str, ...]]:
+def compute_layout_signature(page: Page) -> tuple[tuple[str, ...], tuple[str, ...]]:
     """Return the kinds of elements in the main part, and those of the frame with their words."""
     body = next(page.tree.iter("body"))
     main = {body, *next(body.iter("main"), body).iter()}
-    inner = {f"{e.tag} {e.get('class')}" for e in main}
+    inner = {f"{element.tag} {element.get('class')}" for element in main}
     outer = {
-        f"{e.tag} {e.get('class')} {(e.text or '').strip()}" for e in body.iter() if e not in main
+        f"{element.tag} {element.get('class')} {(element.text or '').strip()}"
+        for element in body.iter()
+        if element not in main
     }
     return tuple(sorted(inner)), tuple(sorted(outer))
 
 
-def pages(app: Flask, client: HtmlClient, part: str) -> Iterator[Met]:
+def iter_distinct_pages(app: Flask, client: HtmlClient, part: str) -> Iterator[FetchedPage]:
     """Yield the sample pages that are distinct enough to be worth checking.
 
     A page of the same route is looked at again when its parts differ (other classes), for the
     office; each refusal once.
     """
-    seen: set[object] = set()
+    seen_keys: set[object] = set()
     for address in addresses(app):
-        if not belongs(address.endpoint, part):
+        if not is_in_part(address.endpoint, part):
             continue
-        answer = client.get(address.path)
-        if answer.location or answer.mimetype != "text/html":
+        response = client.get(address.path)
+        if response.location or response.mimetype != "text/html":
             continue
-        refused = answer.status_code >= 400
-        what = str(answer.status_code) if refused else address.endpoint
-        main, frame = made_of(answer)
-        key = (what, main, frame) if part and not refused else what
-        if key not in seen:
-            seen.add(key)
-            yield Met(address.path, answer.status_code, (what, *main), frame)
+        refused = response.status_code >= 400
+        page_kind = str(response.status_code) if refused else address.endpoint
+        main, frame = compute_layout_signature(response)
+        key = (page_kind, main, frame) if part and not refused else page_kind
+        if key not in seen_keys:
+            seen_keys.add(key)
+            yield FetchedPage(address.path, response.status_code, (page_kind, *main), frame)
 
 
 @pytest.mark.parametrize(("role", "part"), CASES)
@@ -107,22 +113,22 @@ def test_every_page_is_accessible_and_fits(
 ):
     clock.stop(loaded.TODAY)
     app = demonstration.app
-    client = browser_of(app, ROLES[role])
+    client = create_signed_in_client(app, ROLES[role])
     look = partial(looks_with_scripts, leaving=True)
     house = acts.House(chromium, demonstration.address, look, scripts=True)
     visitor = house.visitor()
     if ROLES[role]:
-        acts.hand_over(client, app, visitor.context)
+        acts.copy_session_cookie(client, app, visitor.context)
 
-    met = list(pages(app, client, part))
+    fetched_pages = list(iter_distinct_pages(app, client, part))
     first = looks_with_scripts.first
-    for path, status, main, frame in met:
+    for path, status, main, frame in fetched_pages:
         # One role is mostly shown what another is, in a frame of its own.
         with first(*main) as new_main, first(*frame) as new_frame:
             if new_main or new_frame:
                 assert visitor.page.goto(path).status == status, path
-                visitor.arrive()
+                visitor.wait_for_page()
 
     house.close()
-    assert len(met) > 5
-    assert 500 not in [one.status for one in met]
+    assert len(fetched_pages) > 5
+    assert 500 not in [fetched_page.status for fetched_page in fetched_pages]

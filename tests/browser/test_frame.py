@@ -21,9 +21,9 @@ RESET_WHEN_CLOSED = struct.pack("ii", 1, 0)  # as chromium does with what it no 
 def test_the_live_server_answers_in_chromium(live_server, open_page):
     page = open_page(live_server(), width=320)
 
-    answer = page.goto("/halsa")
+    response = page.goto("/halsa")
 
-    assert answer.status == 200
+    assert response.status == 200
     assert page.inner_text("body").strip() == "ok"
 
 
@@ -38,7 +38,7 @@ def test_axe_refuses_a_page_with_faults(live_server, open_page, axe):
 def test_a_static_file_that_is_missing_is_noticed(live_server, chromium):
     address = live_server(make_association)
     with chromium.new_page(java_script_enabled=False) as page:
-        troubles = browser.watch(page)
+        troubles = browser.collect_page_errors(page)
         page.route("**/sida", lambda route: route.fulfill(body=LACKING, content_type="text/html"))
 
         page.goto(f"{address}/sida")
@@ -56,7 +56,7 @@ def test_a_browser_can_be_signed_in_without_the_login_page(live_server, open_pag
     assert [cookie["name"] for cookie in page.context.cookies()] == ["klubba"]
 
 
-class Slow:
+class SlowResponseApp:
     """A WSGI app whose response ends when the test signals, and records being closed."""
 
     def __init__(self):
@@ -75,16 +75,16 @@ class Slow:
         self.closed.set()
 
 
-def test_an_answer_is_closed_although_the_browser_hangs_up():
-    app = Slow()
+def test_response_is_closed_when_the_browser_disconnects():
+    app = SlowResponseApp()
     with browser.serving(app) as address:
-        place = urlsplit(address)
-        with socket.create_connection((place.hostname, place.port)) as line:
-            line.sendall(b"GET / HTTP/1.1\r\nHost: test\r\n\r\n")
-            seen = b""
-            while not seen.endswith(b"x") and (more := line.recv(4096)):
-                seen += more
-            line.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, RESET_WHEN_CLOSED)
+        url_parts = urlsplit(address)
+        with socket.create_connection((url_parts.hostname, url_parts.port)) as connection:
+            connection.sendall(b"GET / HTTP/1.1\r\nHost: test\r\n\r\n")
+            received = b""
+            while not received.endswith(b"x") and (chunk := connection.recv(4096)):
+                received += chunk
+            connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, RESET_WHEN_CLOSED)
 
         app.gone.set()
 

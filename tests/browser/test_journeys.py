@@ -17,8 +17,14 @@ from app.association.accounts.services.strong import compute_totp_code
 from app.kernel.core import clock as kernel_clock
 from app.kernel.mail.outbox import OutboxMessage
 from tests.browser import acts
-from tests.browser.meetings.test_reading import PAGE, READY, board_with_papers, eventually, login
-from tests.browser.test_every_page import browser_of
+from tests.browser.meetings.test_reading import (
+    PAGE,
+    READY,
+    get_user,
+    load_board_with_papers,
+    wait_until_true,
+)
+from tests.browser.test_every_page import create_signed_in_client
 from tests.factories import cycle
 from tests.factories.people import create_world
 from tests.support import demonstration as loaded
@@ -26,142 +32,148 @@ from tests.support import demonstration as loaded
 PAPERS = "/sammantraden/2037-02-20"
 
 
-class Way:
+class PageHistory:
     """Every page that a browser has shown, in order."""
 
     def __init__(self, page: Page) -> None:
         self.pages: list[str] = []
-        page.on("response", self._note)
+        page.on("response", self._record_response)
 
-    def _note(self, answer: Response) -> None:
-        asked = answer.request
-        whole = asked.is_navigation_request() and asked.frame.parent_frame is None
-        if whole and answer.status < 300:
-            self.pages.append(answer.url)
+    def _record_response(self, response: Response) -> None:
+        request = response.request
+        is_page_load = request.is_navigation_request() and request.frame.parent_frame is None
+        if is_page_load and response.status < 300:
+            self.pages.append(response.url)
 
 
 @pytest.fixture
 def walker(
     live_server: Callable[..., str], open_page: Any, enter: Any, app: Any, clock: Any
-) -> Callable[..., tuple[Page, Way]]:
+) -> Callable[..., tuple[Page, PageHistory]]:
     """``walker(loader, name)`` returns a signed-in page and its page history."""
 
-    def go(loader: Any, name: str, **options: Any) -> tuple[Page, Way]:
+    def go(loader: Any, name: str, **options: Any) -> tuple[Page, PageHistory]:
         page: Page = open_page(live_server(loader), **options)
-        enter(page, login(app, name))
-        return page, Way(page)
+        enter(page, get_user(app, name))
+        return page, PageHistory(page)
 
     return go
 
 
 @pytest.mark.parametrize("scripts", [True, False], ids=["with scripts", "without scripts"])
-def test_from_the_letter_to_the_papers_is_two_pages(walker: Any, *, scripts: bool) -> None:
-    page, way = walker(board_with_papers, "Kent", javascript=scripts)
+def test_email_link_reaches_the_papers_in_two_pages(walker: Any, *, scripts: bool) -> None:
+    page, history = walker(load_board_with_papers, "Kent", javascript=scripts)
     page.goto(PAPERS)  # where the letter's link leads
     page.get_by_role("link", name="Läs handlingarna").first.click()
     expect(page.get_by_role("heading", level=1)).to_contain_text("Handlingar till styrelsen")
-    assert len(way.pages) <= 2
+    assert len(history.pages) <= 2
 
 
 def test_from_the_first_page_to_the_papers_is_one_step(walker: Any) -> None:
-    page, way = walker(board_with_papers, "Kent")
+    page, history = walker(load_board_with_papers, "Kent")
     page.goto("/oversikt")
     page.get_by_role("link", name="Läs handlingarna").first.click()
     expect(page.get_by_role("heading", level=1)).to_contain_text("Handlingar till styrelsen")
-    assert len(way.pages) == 2
+    assert len(history.pages) == 2
 
 
-def link_in_the_summons(app: Any) -> str:
+def get_summons_link(app: Any) -> str:
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        letters = "\n".join(session.scalars(select(OutboxMessage.body)))
-    return re.findall(rf"https?://[^/\s]+({PAPERS}\S*)", letters)[0]
+        email_bodies = "\n".join(session.scalars(select(OutboxMessage.body)))
+    return re.findall(rf"https?://[^/\s]+({PAPERS}\S*)", email_bodies)[0]
 
 
 @pytest.mark.parametrize("way_in", ["/", "/oversikt", "the summons"])
 def test_without_network_the_papers_are_the_first_page(walker: Any, app: Any, way_in: str) -> None:
-    page, way = walker(board_with_papers, "Kent")
-    address = link_in_the_summons(app) if way_in == "the summons" else way_in
+    page, history = walker(load_board_with_papers, "Kent")
+    address = get_summons_link(app) if way_in == "the summons" else way_in
     page.goto(PAGE)  # at home, the evening before
     expect(page.locator("[data-worker]")).to_have_text(READY)
-    eventually(
+    wait_until_true(
         page,
         """async () => (await navigator.serviceWorker.getRegistrations())
             .filter((one) => one.active?.state === "activated").length === 2""",
     )
     page.context.set_offline(True)
-    way.pages.clear()
+    history.pages.clear()
     page.goto(address)
     expect(page.get_by_role("heading", level=1)).to_contain_text("Handlingar till styrelsen")
     expect(page.locator("[data-worker]")).to_contain_text("Ingen kontakt")
-    assert [urlsplit(one).path for one in way.pages] == [PAGE]
+    assert [urlsplit(url).path for url in history.pages] == [PAGE]
 
 
-def frozen(session: Session) -> None:
+def load_frozen_minutes(session: Session) -> None:
     """Minutes that wait for their signatures, by people who have signed nothing before."""
-    cycle.frozen(session, create_world(session))
+    cycle.create_frozen_minutes(session, create_world(session))
 
 
 def test_the_first_signature_of_all_is_three_pages_and_ends_at_the_minutes(walker: Any) -> None:
-    page, way = walker(frozen, "Kent")
+    page, history = walker(load_frozen_minutes, "Kent")
     page.goto(f"/sammantraden/{cycle.HELD}/justering")
     expect(page.get_by_role("heading", level=1)).to_contain_text("Justering av protokollet")
-    give_code(page, page.locator(".secret-key code").inner_text().replace(" ", ""))
+    fill_authenticator_code(page, page.locator(".secret-key code").inner_text().replace(" ", ""))
     page.get_by_role("button", name=re.compile("^Justera protokollet")).click()
     expect(page.get_by_text("Du har justerat protokollet.")).to_be_visible()
     page.get_by_role("link", name="Jag har sparat koderna").click()
     expect(page.get_by_role("heading", level=1)).to_contain_text("Protokoll från den")
-    assert len(way.pages) <= 3, way.pages
+    assert len(history.pages) <= 3, history.pages
 
 
-def give_code(page: Page, secret: str) -> None:
+def fill_authenticator_code(page: Page, secret: str) -> None:
     code = compute_totp_code(secret, compute_totp_counter(kernel_clock.now()))
     page.get_by_label("Kod från autentiseringsappen").fill(code)
 
 
 @pytest.fixture
-def guest(demonstration: Any, open_page: Any, clock: Any) -> Callable[..., tuple[Page, Way]]:
+def guest(
+    demonstration: Any, open_page: Any, clock: Any
+) -> Callable[..., tuple[Page, PageHistory]]:
     """``guest("margareta")`` gives a page of the demonstration, as somebody or as anybody."""
     clock.stop(loaded.TODAY)
 
-    def come(key: str = "") -> tuple[Page, Way]:
+    def open_as(key: str = "") -> tuple[Page, PageHistory]:
         page: Page = open_page(demonstration.address)
         if key:
-            acts.hand_over(browser_of(demonstration.app, key), demonstration.app, page.context)
-        return page, Way(page)
+            acts.copy_session_cookie(
+                create_signed_in_client(demonstration.app, key), demonstration.app, page.context
+            )
+        return page, PageHistory(page)
 
-    return come
+    return open_as
 
 
 def test_from_a_notice_to_what_was_decided_is_one_step(guest: Any) -> None:
-    page, way = guest()
+    page, history = guest()
     page.goto("/anslagstavla")
     page.get_by_role("link", name=re.compile("^Läs (protokollet|beslutet)$")).first.click()
     expect(page.get_by_role("heading", level=1)).not_to_have_text("Anslagstavla")
     expect(page.get_by_role("heading", name="Så överklagar du beslutet")).to_be_visible()
-    assert len(way.pages) == 2
+    assert len(history.pages) == 2
 
 
 def test_from_an_initiative_to_the_paragraph_that_granted_it_is_one_step(guest: Any) -> None:
-    page, way = guest("margareta")
+    page, history = guest("margareta")
     page.goto("/insatser")
     page.get_by_role("main").get_by_role("table").get_by_role("link").first.click()
-    there = len(way.pages)
+    pages_before = len(history.pages)
     page.get_by_role("main").get_by_role("link", name=re.compile("^§ ")).first.click()
     expect(page.get_by_role("heading", level=1)).to_contain_text("Protokoll från den")
-    assert len(way.pages) == there + 1
+    assert len(history.pages) == pages_before + 1
 
 
-def test_who_got_a_no_reads_why_and_is_one_step_from_how_to_appeal(guest: Any) -> None:
-    page, way = guest("fatima")
+def test_rejected_applicant_sees_the_reasons_and_how_to_appeal(guest: Any) -> None:
+    page, history = guest("fatima")
     page.goto("/ansokningar")
     refused = page.get_by_role("row").filter(has_text="Avslagen")
     refused.get_by_role("link").first.click()
-    why = page.get_by_role("heading", name="Styrelsen har beslutat att avslå er ansökan")
-    expect(why).to_be_visible()
-    there = len(way.pages)
+    rejection_heading = page.get_by_role(
+        "heading", name="Styrelsen har beslutat att avslå er ansökan"
+    )
+    expect(rejection_heading).to_be_visible()
+    pages_before = len(history.pages)
     page.get_by_role("link", name="Läs hur man överklagar").click()
     expect(page.get_by_text(re.compile("[Ff]örvaltningsrätten")).first).to_be_visible()
-    assert len(way.pages) == there + 1
+    assert len(history.pages) == pages_before + 1
 
 
 def test_the_office_sees_its_day_and_a_meeting_in_two_screens(guest: Any) -> None:
@@ -171,19 +183,19 @@ def test_the_office_sees_its_day_and_a_meeting_in_two_screens(guest: Any) -> Non
         assert page.evaluate("document.documentElement.scrollHeight") <= most, path
 
 
-def test_a_member_reads_on_with_her_thumb_and_comes_back_to_where_she_was(walker: Any) -> None:
-    page, _ = walker(board_with_papers, "Kent", width=820)
+def test_member_pages_through_the_papers_and_resumes_reading(walker: Any) -> None:
+    page, _ = walker(load_board_with_papers, "Kent", width=820)
     page.goto(f"{PAPERS}/las-handlingar")
     expect(page.locator("html.js-ready")).to_be_attached()
-    for way, number in (("Nästa", 2), ("Nästa", 3), ("Nästa", 4), ("Föregående", 3)):
-        link = page.get_by_role("link", name=f"{way}: ")
+    for direction, number in (("Nästa", 2), ("Nästa", 3), ("Nästa", 4), ("Föregående", 3)):
+        link = page.get_by_role("link", name=f"{direction}: ")
         expect(link).to_contain_text(f"Ärende {number},")  # and there is only one
         link.click()
-    here = page.locator("[data-current] h2")
-    expect(here).to_have_text(re.compile(r"^3\."))
+    current_heading = page.locator("[data-current] h2")
+    expect(current_heading).to_have_text(re.compile(r"^3\."))
 
     page.goto("/oversikt")
     expect(page.get_by_text("Läst hittills: 3 av")).to_be_visible()
     page.get_by_role("link", name="Fortsätt med ärende 3").click()
-    expect(here).to_have_text(re.compile(r"^3\."))
-    expect(here).to_be_in_viewport()
+    expect(current_heading).to_have_text(re.compile(r"^3\."))
+    expect(current_heading).to_be_in_viewport()

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.browser.looks import Looks
+from tests.browser.looks import PageChecker
 
 STYLE = """body { margin: 0; color: #000; background: #fff } a { display: block; padding: 1rem }
 .night { background: #111 } pre { overflow: auto }
@@ -22,17 +22,17 @@ def page(chromium):
 
 @pytest.fixture
 def look(page, tmp_path):
-    looks = Looks(tmp_path)
+    looks = PageChecker(tmp_path)
 
-    def at(address, more):
-        body, kind = PAGE.format(STYLE, more), "text/html; charset=utf-8"
+    def check_page(address, extra_html):
+        body, content_type = PAGE.format(STYLE, extra_html), "text/html; charset=utf-8"
         page.unroute_all()
-        page.route("**/*", lambda route: route.fulfill(body=body, content_type=kind))
+        page.route("**/*", lambda route: route.fulfill(body=body, content_type=content_type))
         page.goto(f"http://127.0.0.1/{address}")
         looks(page)
         return page
 
-    return at
+    return check_page
 
 
 TWO = '<button class="{0}">A</button><button class="{0}">B</button>'
@@ -66,15 +66,17 @@ FAULTS = [
 ]
 
 
-@pytest.mark.parametrize(("sound", "fault", "found"), FAULTS, ids=[found for *_, found in FAULTS])
-def test_a_fault_on_a_page_like_one_that_has_passed_is_found(look, sound, fault, found):
+@pytest.mark.parametrize(
+    ("sound", "fault", "axe_rule"), FAULTS, ids=[axe_rule for *_, axe_rule in FAULTS]
+)
+def test_a_fault_on_a_page_like_one_that_has_passed_is_found(look, sound, fault, axe_rule):
     look("diarium/1", sound)
 
-    with pytest.raises(AssertionError, match=found):
+    with pytest.raises(AssertionError, match=axe_rule):
         look("arkiv/1", fault)
 
 
-def test_what_has_failed_has_not_passed(look):
+def test_failed_page_is_checked_again(look):
     for _ in range(2):
         with pytest.raises(AssertionError, match="link-name"):
             look("diarium/2", '<a href="/1"></a>')

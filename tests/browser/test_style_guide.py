@@ -11,9 +11,9 @@ from app import create_app
 from app.association.organisation.models import Association
 from app.kernel.database import db
 from tests.browser import acts
-from tests.conftest import prepare, settings_for
+from tests.conftest import build_settings, prepare_app
 from tests.support import browser
-from tests.support.demonstration import empty_file
+from tests.support.demonstration import create_empty_database
 
 PAGES = ("", "sammantrade", "protokoll", "anslagstavla", "konflikt", "fraga", "underskrift")
 ERRORS = (
@@ -47,9 +47,9 @@ def add_association(app):
 def guide(tmp_path_factory):
     """The address of a server in developer mode; its pages save nothing."""
     folder = tmp_path_factory.mktemp("guide")
-    url, _ = empty_file(folder)
-    app = create_app(settings_for(url, folder, developer=True))
-    prepare(app)
+    url, _ = create_empty_database(folder)
+    app = create_app(build_settings(url, folder, developer=True))
+    prepare_app(app)
     add_association(app)
     with browser.serving(app) as address:
         yield f"{address}/stilguide/"
@@ -128,28 +128,28 @@ def test_a_password_can_be_shown_and_hidden(guide, open_page):
     expect(field).to_have_attribute("type", "password")
 
 
-def rows(page):
+def list_clause_texts(page):
     """The texts of the att-satser in the middle of the minutes editor."""
     return page.eval_on_selector_all("[data-row] textarea", "all => all.map((a) => a.value)")
 
 
-def names(page):
+def list_clause_field_names(page):
     return page.eval_on_selector_all("[data-row] textarea", "all => all.map((a) => a.name)")
 
 
 def test_att_satser_move_by_button_and_by_keyboard(guide, open_page):
     page = open_page(guide)
     visit(page, guide + "protokoll")
-    first, second = rows(page)
+    first, second = list_clause_texts(page)
 
     page.get_by_role("button", name="Flytta ned att-sats 1").click()
-    assert rows(page) == [second, first]
-    assert names(page) == ["clauses-0-text", "clauses-1-text"]
+    assert list_clause_texts(page) == [second, first]
+    assert list_clause_field_names(page) == ["clauses-0-text", "clauses-1-text"]
     ids = page.eval_on_selector_all("[data-row] input[type=hidden]", "all => all.map(i => i.value)")
     assert ids == ["42", "41"]
 
     page.locator("[data-row] textarea").first.press("Alt+ArrowDown")
-    assert rows(page) == [first, second]
+    assert list_clause_texts(page) == [first, second]
 
 
 def test_att_satser_are_added_empty_and_removed(guide, open_page):
@@ -159,14 +159,14 @@ def test_att_satser_are_added_empty_and_removed(guide, open_page):
     page.get_by_role("button", name="Lägg till en att-sats").click()
     expect(page.locator("[data-row] textarea").last).to_be_focused()
     page.keyboard.type("anteckna informationen till protokollet")
-    assert names(page) == ["clauses-0-text", "clauses-1-text", "clauses-2-text"]
+    assert list_clause_field_names(page) == ["clauses-0-text", "clauses-1-text", "clauses-2-text"]
     new_id = page.locator("[name=clauses-2-id]")
     expect(new_id).to_have_value("")
 
     page.get_by_role("button", name="Ta bort att-sats 1").click()
-    assert len(rows(page)) == 2
-    assert rows(page)[1] == "anteckna informationen till protokollet"
-    assert names(page) == ["clauses-0-text", "clauses-1-text"]
+    assert len(list_clause_texts(page)) == 2
+    assert list_clause_texts(page)[1] == "anteckna informationen till protokollet"
+    assert list_clause_field_names(page) == ["clauses-0-text", "clauses-1-text"]
 
 
 def test_the_mark_of_the_proposal_goes_when_someone_writes(guide, open_page):
@@ -194,29 +194,29 @@ def test_ctrl_enter_saves_and_goes_to_the_next_paragraph(guide, open_page):
 def test_an_item_moves_and_the_order_is_sent(guide, open_page):
     page = open_page(guide)
     visit(page, guide)
-    listed = page.get_by_role("list", name="Dagordning")
+    agenda_list = page.get_by_role("list", name="Dagordning")
 
-    with page.expect_response(lambda r: r.request.method == "POST") as answer:
+    with page.expect_response(lambda r: r.request.method == "POST") as response_info:
         page.get_by_role("button", name="Flytta ned Val av justerare").click()
 
-    assert answer.value.status == 204
-    assert "1,3,2,4,5" in answer.value.request.post_data
-    expect(listed.get_by_role("listitem").nth(1)).to_contain_text("Årsredovisning")
+    assert response_info.value.status == 204
+    assert "1,3,2,4,5" in response_info.value.request.post_data
+    expect(agenda_list.get_by_role("listitem").nth(1)).to_contain_text("Årsredovisning")
     expect(page.get_by_text("Val av justerare är nu nummer 3 av 5.")).to_be_attached()
 
 
 def test_an_item_can_be_dragged(guide, open_page):
     page = open_page(guide)
     visit(page, guide)
-    listed = page.get_by_role("list", name="Dagordning").get_by_role("listitem")
+    agenda_items = page.get_by_role("list", name="Dagordning").get_by_role("listitem")
 
-    with page.expect_response(lambda r: r.request.method == "POST") as answer:
-        listed.nth(4).drag_to(listed.nth(0), target_position={"x": 200, "y": 4})
+    with page.expect_response(lambda r: r.request.method == "POST") as response_info:
+        agenda_items.nth(4).drag_to(agenda_items.nth(0), target_position={"x": 200, "y": 4})
 
-    assert "5,1,2,3,4" in answer.value.request.post_data
+    assert "5,1,2,3,4" in response_info.value.request.post_data
 
 
-def write(page, text):
+def append_to_heading(page, text):
     """Write at the end of the heading of the form that saves by itself."""
     field = page.locator("#ifyllt [name=heading]")
     field.press("End")
@@ -224,7 +224,7 @@ def write(page, text):
     return field
 
 
-def state(page):
+def locate_save_state(page):
     """Return the locator of the autosave status text."""
     return page.locator("[data-save-state]")
 
@@ -233,9 +233,9 @@ def test_writing_is_saved_after_a_moment_of_silence(guide, open_page):
     page = open_page(guide)
     visit(page, guide)
 
-    write(page, " och mer")
+    append_to_heading(page, " och mer")
 
-    expect(state(page)).to_have_text(re.compile(r"^Sparat kl. \d\d\.\d\d$"))
+    expect(locate_save_state(page)).to_have_text(re.compile(r"^Sparat kl. \d\d\.\d\d$"))
     expect(page.locator("#ifyllt [name=version]")).to_have_value("8")
     assert page.evaluate("Object.keys(localStorage)") == []
 
@@ -245,12 +245,12 @@ def test_without_net_the_text_stays_in_the_browser_and_is_saved_when_it_is_back(
     visit(page, guide)
     page.context.set_offline(True)
 
-    write(page, " utan nät")
-    expect(state(page)).to_have_text("Ingen kontakt – sparat på den här enheten")
+    append_to_heading(page, " utan nät")
+    expect(locate_save_state(page)).to_have_text("Ingen kontakt – sparat på den här enheten")
     assert len(page.evaluate("Object.keys(localStorage)")) == 1
 
     page.context.set_offline(False)
-    expect(state(page)).to_have_text(re.compile(r"^Sparat"))
+    expect(locate_save_state(page)).to_have_text(re.compile(r"^Sparat"))
     assert page.evaluate("Object.keys(localStorage)") == []
 
 
@@ -261,13 +261,13 @@ def test_text_that_was_never_saved_is_offered_back(guide, open_page):
         lambda route: route.abort() if route.request.method == "POST" else route.continue_(),
     )
     visit(page, guide)
-    write(page, " före strömavbrottet")
-    expect(state(page)).to_have_text("Ingen kontakt – sparat på den här enheten")
+    append_to_heading(page, " före strömavbrottet")
+    expect(locate_save_state(page)).to_have_text("Ingen kontakt – sparat på den här enheten")
 
     page.unroute("**/stilguide/")
     visit(page, guide)
-    write(page, " och ett ord till")  # before the question is answered
-    expect(state(page)).to_have_text(re.compile(r"^Sparat"))
+    append_to_heading(page, " och ett ord till")  # before the question is answered
+    expect(locate_save_state(page)).to_have_text(re.compile(r"^Sparat"))
     page.get_by_role("button", name="Hämta tillbaka texten").click()
 
     expect(page.locator("#ifyllt [name=heading]")).to_have_value(
@@ -286,13 +286,13 @@ def test_att_satser_that_were_never_saved_come_back_too(guide, open_page):
     visit(page, guide + "protokoll")
     page.get_by_role("button", name="Lägg till en att-sats").click()
     page.keyboard.type("anteckna informationen")
-    expect(state(page)).to_have_text("Ingen kontakt – sparat på den här enheten")
+    expect(locate_save_state(page)).to_have_text("Ingen kontakt – sparat på den här enheten")
 
     visit(page, guide + "protokoll")
     page.get_by_role("button", name="Hämta tillbaka texten").click()
 
-    assert len(rows(page)) == 3
-    assert rows(page)[2] == "anteckna informationen"
+    assert len(list_clause_texts(page)) == 3
+    assert list_clause_texts(page)[2] == "anteckna informationen"
 
 
 def test_a_conflict_is_shown_by_the_server(guide, open_page):
@@ -308,7 +308,7 @@ def test_a_conflict_is_shown_by_the_server(guide, open_page):
     )
 
     with page.expect_navigation():
-        write(page, " samtidigt")
+        append_to_heading(page, " samtidigt")
 
     assert page.title().startswith("Stilguide")
 
@@ -325,9 +325,9 @@ def test_a_lapsed_login_keeps_the_text_and_says_what_to_do(guide, open_page):
         ),
     )
 
-    write(page, " efter pausen")
+    append_to_heading(page, " efter pausen")
 
-    expect(state(page)).to_contain_text("Inloggningen har gått ut")
+    expect(locate_save_state(page)).to_contain_text("Inloggningen har gått ut")
     assert len(page.evaluate("Object.keys(localStorage)")) == 1
 
 
@@ -337,13 +337,13 @@ def test_logging_out_removes_the_copies_of_the_browser(guide, open_page):
     page.evaluate("localStorage.setItem('klubba:/x:', '{}')")
     page.route("**/logga-ut", lambda route: route.fulfill(status=204))
 
-    acts.open_own(page)
+    acts.open_user_menu(page)
     page.get_by_role("button", name="Logga ut").click()
 
     assert page.evaluate("Object.keys(localStorage)") == []
 
 
-def test_nothing_of_the_buttons_is_left_on_paper(guide, open_page):
+def test_print_view_hides_menu_and_buttons(guide, open_page):
     page = open_page(guide)
     visit(page, guide + "sammantrade")
     page.emulate_media(media="print")

@@ -20,12 +20,12 @@ def chromium(whole_chromium):
 @pytest.fixture
 def helena(open_house, clock):
     clock.stop("2017-02-13T09:00")
-    visitor = open_house(acts.association_only).visitor("helena")
+    visitor = open_house(acts.load_association_only).visitor("helena")
     visitor.goto("/sammantraden/nytt", "Planera sammanträde")
     return visitor
 
 
-def test_a_day_and_clocks_are_read_as_people_write_them(helena):
+def test_informally_typed_date_and_times_are_parsed(helena):
     keys = Keys(helena)
     keys.write("Datum", "fredag 30/6 2017")
     keys.write("Börjar", "kl 9")
@@ -37,7 +37,7 @@ def test_a_day_and_clocks_are_read_as_people_write_them(helena):
     expect(helena.page.get_by_text("kl. 09.00–15.00").first).to_be_visible()
 
 
-def test_what_is_half_filled_is_refused_and_stays(helena):
+def test_incomplete_date_is_rejected_and_kept_in_the_field(helena):
     keys = Keys(helena)
     keys.write("Datum", "0027-02-24")
     keys.write("Plats", "Kansliet")

@@ -43,10 +43,10 @@ _AFTER = (ApplicationState.DECIDED, ApplicationState.CLOSED)
 
 def full_answers(**changes: dict[str, Any]) -> dict[str, dict[str, Any]]:
     """Return complete answers that may be submitted; ``changes`` are merged in by section."""
-    found = deepcopy(VAGEN_VIDARE)
+    answers = deepcopy(VAGEN_VIDARE)
     for key, values in changes.items():
-        found[key] = {**found.get(key, {}), **values}
-    return found
+        answers[key] = {**answers.get(key, {}), **values}
+    return answers
 
 
 def create_application(
@@ -60,29 +60,34 @@ def create_application(
     **values: Any,
 ) -> Application:
     """Make an application with its answers, its case, submission and decision as the state asks."""
-    given = full_answers() if answers is None else answers
-    head, budget = given.get("initiative", {}), read_budget(given.get("budget"))
-    organisation = given.get("organisation", {})
+    section_answers = full_answers() if answers is None else answers
+    initiative_answers, budget = (
+        section_answers.get("initiative", {}),
+        read_budget(section_answers.get("budget")),
+    )
+    organisation = section_answers.get("organisation", {})
     application = Application(
         form_version=LATEST_FORM,
         created_at=clock.now(),
-        name=head.get("name", ""),
+        name=initiative_answers.get("name", ""),
         organisation=organisation.get("name", ""),
         organisation_number=organisation.get("organisation_number", ""),
-        kind=ApplicationKind(head.get("kind", ApplicationKind.NEW)),
-        direction=InitiativeDirection(head["direction"]) if head.get("direction") else None,
-        starts_on=_day(head.get("starts_on")),
-        ends_on=_day(head.get("ends_on")),
+        kind=ApplicationKind(initiative_answers.get("kind", ApplicationKind.NEW)),
+        direction=InitiativeDirection(initiative_answers["direction"])
+        if initiative_answers.get("direction")
+        else None,
+        starts_on=_parse_date(initiative_answers.get("starts_on")),
+        ends_on=_parse_date(initiative_answers.get("ends_on")),
         applied_ore=budget.total_applied,
         **values,
     )
     session.add(application)
     session.flush()
-    _add_answers(session, application, given)
+    _add_answers(session, application, section_answers)
     if applicant is not None:
         _add_collaborator(session, application, applicant)
     if state is not ApplicationState.DRAFT:
-        _hand_in(session, application, given, actor)
+        _submit(session, application, section_answers, actor)
     if state in _AFTER:
         _decide(session, application, state, outcome, actor)
     application.state = state
@@ -90,14 +95,14 @@ def create_application(
     return application
 
 
-def _day(text: str | None) -> date | None:
+def _parse_date(text: str | None) -> date | None:
     return date.fromisoformat(text) if text else None
 
 
 def _add_answers(
-    session: Session, application: Application, given: dict[str, dict[str, Any]]
+    session: Session, application: Application, section_answers: dict[str, dict[str, Any]]
 ) -> None:
-    for key, content in given.items():
+    for key, content in section_answers.items():
         session.add(
             ApplicationSection(
                 application_id=application.id,
@@ -107,9 +112,9 @@ def _add_answers(
                 saved_by="Sökande",
             )
         )
-    for year, ore in read_budget(given.get("budget")).applied.items():
+    for year, ore in read_budget(section_answers.get("budget")).applied.items():
         session.add(AppliedYear(application_id=application.id, year=year, ore=ore))
-    for name in given.get("initiative", {}).get("municipalities", ()):
+    for name in section_answers.get("initiative", {}).get("municipalities", ()):
         session.add(ApplicationPlace(application_id=application.id, municipality=name))
     session.flush()
 
@@ -127,10 +132,10 @@ def _add_collaborator(session: Session, application: Application, person: Person
     session.flush()
 
 
-def _hand_in(
+def _submit(
     session: Session,
     application: Application,
-    given: dict[str, dict[str, Any]],
+    section_answers: dict[str, dict[str, Any]],
     actor: Actor | None,
 ) -> None:
     case = register.open_case(
@@ -141,8 +146,8 @@ def _hand_in(
     )
     session.flush()
     application.case_id, application.submitted_at = case.id, clock.now()
-    content = {"sections": given, "files": []}
-    written = json.dumps(content, sort_keys=True).encode()
+    content = {"sections": section_answers, "files": []}
+    serialized = json.dumps(content, sort_keys=True).encode()
     version = files.store(
         session,
         actor=actor,
@@ -150,7 +155,7 @@ def _hand_in(
         title="Ansökan",
         filename="ansokan.txt",
         media_type="text/plain",
-        content=written,
+        content=serialized,
     )
     session.flush()
     session.add(
@@ -159,7 +164,7 @@ def _hand_in(
             number=1,
             form_version=application.form_version,
             content=content,
-            sha256=hashlib.sha256(written).hexdigest(),
+            sha256=hashlib.sha256(serialized).hexdigest(),
             submitted_at=clock.now(),
             submitted_by="Sökande",
             file_version_id=version.id,
@@ -168,7 +173,7 @@ def _hand_in(
     session.flush()
 
 
-def _applied(session: Session, application: Application) -> dict[int, int]:
+def _map_applied_ore_by_year(session: Session, application: Application) -> dict[int, int]:
     rows = session.execute(
         select(AppliedYear.year, AppliedYear.ore).where(
             AppliedYear.application_id == application.id
@@ -220,11 +225,11 @@ def _decide(
         ApplicationOutcome.GRANTED_IN_PART: DecisionKind.GRANT_IN_PART,
         ApplicationOutcome.REJECTED: DecisionKind.REJECT,
     }
-    left = granted
+    remaining_ore = granted
     lines: list[tuple[int, int]] = []
-    for year, ore in sorted(_applied(session, application).items()):
-        lines.append((year, min(left, ore)))
-        left -= min(left, ore)
+    for year, ore in sorted(_map_applied_ore_by_year(session, application).items()):
+        lines.append((year, min(remaining_ore, ore)))
+        remaining_ore -= min(remaining_ore, ore)
     for stage in (Stage.PROPOSAL, Stage.DECISION):
         session.add(
             ApplicationDecision(

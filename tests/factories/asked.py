@@ -16,9 +16,9 @@ from app.meetings.signing.domain import SigningState
 from app.meetings.signing.models import SigningRequest
 
 
-def of_person(session: Session, version: MinutesVersion, user: User) -> SigningRequest:
+def create_digest_request(session: Session, version: MinutesVersion, user: User) -> SigningRequest:
     """Create one signer's request to the service that signs a digest."""
-    return _asked(
+    return _create_request(
         session,
         version,
         method=AttestationMethod.REMOTE,
@@ -28,11 +28,11 @@ def of_person(session: Session, version: MinutesVersion, user: User) -> SigningR
     )
 
 
-def of_all(session: Session, version: MinutesVersion) -> SigningRequest:
+def create_document_request(session: Session, version: MinutesVersion) -> SigningRequest:
     """Create a request to the service that signs the document, for all remaining signers."""
     sealing.request_pdf(session, source=version.file_version, sealed=False)
-    people = [one.person_id for one in version.waiting]
-    made = _asked(
+    people = [signer.person_id for signer in version.waiting]
+    request = _create_request(
         session,
         version,
         method=AttestationMethod.UPLOADED,
@@ -41,12 +41,12 @@ def of_all(session: Session, version: MinutesVersion) -> SigningRequest:
         people=people,
     )
     session.commit()
-    return made
+    return request
 
 
-def _asked(session: Session, version: MinutesVersion, **values: Any) -> SigningRequest:
+def _create_request(session: Session, version: MinutesVersion, **values: Any) -> SigningRequest:
     now = clock.now()
-    made = SigningRequest(
+    request = SigningRequest(
         minutes_version_id=version.id,
         reference=secrets.token_urlsafe(24),
         started_at=now,
@@ -55,6 +55,6 @@ def _asked(session: Session, version: MinutesVersion, **values: Any) -> SigningR
         links={},
         **values,
     )
-    session.add(made)
+    session.add(request)
     session.flush()
-    return made
+    return request

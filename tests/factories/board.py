@@ -25,13 +25,13 @@ from tests.factories import cycle
 from tests.factories.applications import create_application
 from tests.factories.meetings import create_meeting, send_summons
 from tests.factories.people import World
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 HALF = {(year, 0): 7_500_000 for year in (2017, 2018, 2019, 2020)}
 
 
-@kept
-def ready(session: Session, world: World, **values: Any) -> Application:
+@cached_factory
+def create_ready_application(session: Session, world: World, **values: Any) -> Application:
     """Make an application that is ready for the board, 600 000 kr for 2017–2020."""
     values.setdefault("state", ApplicationState.READY_FOR_BOARD)
     return create_application(session, actor=cycle.office(world), **values)
@@ -55,37 +55,40 @@ def propose(
     )
 
 
-def placed(
+def place_on_agenda(
     session: Session, world: World, application: Application, meeting: Meeting | None = None
 ) -> Meeting:
     """Propose to grant everything and put the case on the agenda of a meeting."""
-    held = meeting or create_meeting(session, world)
+    target_meeting = meeting or create_meeting(session, world)
     if queries.find_proposal(session, application.id) is None:
         propose(session, world, application)
     agenda.put_on_agenda(
         session,
         actor=cycle.office(world),
         application_id=application.id,
-        meeting_id=held.id,
+        meeting_id=target_meeting.id,
         papers=agenda.list_application_papers(session, application),
     )
-    return held
+    return target_meeting
 
 
-@kept
-def opened(session: Session, world: World, meeting: Meeting) -> Meeting:
+@cached_factory
+def summon_and_open(session: Session, world: World, meeting: Meeting) -> Meeting:
     """Send the summons and open the meeting with chair, secretary and an attester."""
     actor = cycle.office(world)
     send_summons(session, world, meeting)
     open_meeting(session, actor=actor, meeting=meeting)
-    rows = {one.person_id: one.id for one in cycle.facts(session, meeting).attendees}
+    attendance_ids = {
+        attendee.person_id: attendee.id
+        for attendee in cycle.load_minutes_facts(session, meeting).attendees
+    }
     set_duties(
         session,
         actor=actor,
         meeting=meeting,
-        chair_id=rows[world.chair.person_id],
-        secretary_id=rows[world.director.person_id],
-        attester_ids=[rows[world.board_users[2].person_id]],
+        chair_id=attendance_ids[world.chair.person_id],
+        secretary_id=attendance_ids[world.director.person_id],
+        attester_ids=[attendance_ids[world.board_users[2].person_id]],
         attestation_place="Kansliet i Älvby",
         attestation_on=meeting.held_on,
         attestation_time=time(16),
@@ -93,7 +96,7 @@ def opened(session: Session, world: World, meeting: Meeting) -> Meeting:
     return meeting
 
 
-def ruling(
+def build_ruling(
     session: Session,
     application: Application,
     kind: DecisionKind = DecisionKind.GRANT,
@@ -104,7 +107,7 @@ def ruling(
     return proposals.to_matter_ruling(session, application, checked)
 
 
-def state(
+def enter_ruling(
     session: Session,
     world: World,
     application: Application,
@@ -113,18 +116,20 @@ def state(
 ) -> Decision:
     """Enter the ruling in the open § about the application."""
     treatment = next(
-        each for each in list_open_treatments(session, application.case_id) if each.paragraph
+        candidate
+        for candidate in list_open_treatments(session, application.case_id)
+        if candidate.paragraph
     )
     return set_ruling(
         session,
         actor=cycle.office(world),
         meeting=treatment.meeting,
         paragraph_id=treatment.paragraph.id,
-        ruling=ruling(session, application, kind, **values),
+        ruling=build_ruling(session, application, kind, **values),
     )
 
 
-def attested(session: Session, world: World, meeting: Meeting) -> None:
+def close_and_attest(session: Session, world: World, meeting: Meeting) -> None:
     """Read every decision, close the meeting, freeze the minutes and let everybody sign."""
     actor = cycle.office(world)
     cycle.read_every_decision(session, world, meeting)
@@ -132,8 +137,8 @@ def attested(session: Session, world: World, meeting: Meeting) -> None:
     cycle.freeze_and_sign(session, world, meeting)
 
 
-@kept
-def decided(
+@cached_factory
+def create_decided_application(
     session: Session,
     world: World,
     kind: DecisionKind = DecisionKind.GRANT,
@@ -142,21 +147,21 @@ def decided(
     **values: Any,
 ) -> Application:
     """Take an application the whole way to an attested decision."""
-    found = application or ready(session, world)
-    meeting = opened(session, world, placed(session, world, found))
-    state(session, world, found, kind, **values)
-    attested(session, world, meeting)
-    session.refresh(found)
-    return found
+    decided_application = application or create_ready_application(session, world)
+    meeting = summon_and_open(session, world, place_on_agenda(session, world, decided_application))
+    enter_ruling(session, world, decided_application, kind, **values)
+    close_and_attest(session, world, meeting)
+    session.refresh(decided_application)
+    return decided_application
 
 
-def clauses_of(session: Session, meeting: Meeting, case_id: int | None) -> Sequence[str]:
+def get_case_clauses(session: Session, meeting: Meeting, case_id: int | None) -> Sequence[str]:
     """Return the att-satser of the § about a case as the minutes have them."""
-    facts = cycle.facts(session, meeting)
-    return next(one.clauses for one in facts.paragraphs if one.case_id == case_id)
+    facts = cycle.load_minutes_facts(session, meeting)
+    return next(paragraph.clauses for paragraph in facts.paragraphs if paragraph.case_id == case_id)
 
 
-def announced(session: Session, world: World, application: Application) -> None:
+def post_decision(session: Session, world: World, application: Application) -> None:
     """Let every kommun and the region post the minutes that decided an application."""
     meeting = agenda_queries.get_meeting_on(session, application.decided_on)
     cycle.post_at_members(session, world, meeting)

@@ -39,12 +39,14 @@ def printed_rows(name: str) -> dict[str, list[int]]:
     return json.loads((DATA / "rows.json").read_text())[name]
 
 
-def rows_of(years: list[BookOutcome], notes: dict[str, str]) -> dict[str, list[int]]:
+def build_rows_from_outcomes(
+    years: list[BookOutcome], notes: dict[str, str]
+) -> dict[str, list[int]]:
     """Build the rows of ``printed_rows`` from outcomes; ``notes`` maps notes to line keys."""
     rows: dict[str, list[int]] = {}
     for year in years:
         total = year.total
-        found = {name: year.lines.get(key, 0) for name, key in notes.items()} | {
+        year_rows = {name: year.lines.get(key, 0) for name, key in notes.items()} | {
             "balance_sheet.assets": year.assets,
             "balance_sheet.cash": total(StatementSection.CASH),
             "balance_sheet.equity": year.equity,
@@ -62,7 +64,7 @@ def rows_of(years: list[BookOutcome], notes: dict[str, str]) -> dict[str, list[i
             - total(StatementSection.COST),
             "income_statement.result": year.result,
         }
-        for name, ore in found.items():
+        for name, ore in year_rows.items():
             rows.setdefault(name, []).append(ore)
     end, start = years[0].total, years[0].opening.total
     return rows | {

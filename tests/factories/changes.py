@@ -29,50 +29,52 @@ from app.kernel.core.actor import Role
 from tests.factories import board, cycle
 from tests.factories.meetings import PDF, create_meeting
 from tests.factories.people import create_login, create_person, create_seat, create_world
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 KR = 100
 
 
-def plain(words: str) -> str:
+def collapse_whitespace(words: str) -> str:
     return " ".join(words.split())
 
 
-@kept
-def asked(session):
+@cached_factory
+def create_pending_application(session):
     """Return the association, the owner, and her application as it is ready for the board."""
     world = create_world(session)
     session.execute(text("UPDATE seat SET valid_to = NULL"))
     person = create_person(session, "Fatima Hadad", email="fatima@medlefors.example")
     user = create_login(session, person)
     create_seat(session, person, Role.APPLICANT).valid_to = None
-    return world, user, board.ready(session, world, applicant=person)
+    return world, user, board.create_ready_application(session, world, applicant=person)
 
 
-def decided(session, world, made, kind=DecisionKind.GRANT, **values):
+def decide_at_meeting(session, world, application, kind=DecisionKind.GRANT, **values):
     """Take an application through a meeting in nine days, and return the meeting."""
     meeting = create_meeting(session, world, held_on=time.today() + timedelta(days=9))
-    board.propose(session, world, made)
-    lifecycle.call_up_matter(session, cycle.office(world), made.case_id, meeting.id)
-    board.opened(session, world, meeting)
-    board.state(session, world, made, kind, **values)
-    board.attested(session, world, meeting)
+    board.propose(session, world, application)
+    lifecycle.call_up_matter(session, cycle.office(world), application.case_id, meeting.id)
+    board.summon_and_open(session, world, meeting)
+    board.enter_ruling(session, world, application, kind, **values)
+    board.close_and_attest(session, world, meeting)
     return meeting
 
 
-@kept
-def agreed(session):
+@cached_factory
+def create_agreed_application(session):
     """Return the world, the owner and her granted application, agreed on 24 February."""
-    world, user, first = asked(session)
-    decided(session, world, first, conditions=["Styrgruppen möts varje kvartal."])
-    own = {"actor": cycle.office(world), "application_id": first.id}
+    world, user, first = create_pending_application(session)
+    decide_at_meeting(session, world, first, conditions=["Styrgruppen möts varje kvartal."])
+    service_args = {"actor": cycle.office(world), "application_id": first.id}
     with time.frozen_at(time.now() + timedelta(days=9)):
-        row = agreement_services.begin_agreement(session, **own)
-        terms = replace(agreement_services.read_terms(row), our_signatory="Maj Ek")
-        agreement_services.save_agreement(session, version=row.version_id, terms=terms, **own)
-        agreement_services.offer_agreement(session, **own)
+        agreement = agreement_services.begin_agreement(session, **service_args)
+        terms = replace(agreement_services.read_terms(agreement), our_signatory="Maj Ek")
+        agreement_services.save_agreement(
+            session, version=agreement.version_id, terms=terms, **service_args
+        )
+        agreement_services.offer_agreement(session, **service_args)
         paper = {"signed_by": SignedBy.ON_PAPER, "filename": "sida.pdf", "content": PDF}
-        agreement_services.sign_agreement(session, signed_on=time.today(), **paper, **own)
+        agreement_services.sign_agreement(session, signed_on=time.today(), **paper, **service_args)
     return world, user, first
 
 
@@ -81,7 +83,9 @@ class Story:
 
     signatories = MappingProxyType({"our_signatory": "Maj Ek"})
 
-    def __init__(self, session, clock, new_client, sign_in, begun=agreed, day="2017-02-24"):
+    def __init__(
+        self, session, clock, new_client, sign_in, begun=create_agreed_application, day="2017-02-24"
+    ):
         self.session, self.clock, self.sign_in = session, clock, sign_in
         self.world, self.user, self.first = begun(session)
         self.actor = cycle.office(self.world)
@@ -108,69 +112,88 @@ class Story:
         decided = frame_queries.load_frame_facts(self.session).decided
         return {year: ore // KR for year, ore in decided.items() if ore}
 
-    def write(self, topic, amounts=None, **told) -> Application:
+    def write(self, topic, amounts=None, **change_answers) -> Application:
         """Draft a change application as the owner, through the form pages."""
         self.owner.post(f"/ansokningar/{self.first.id}/andra", data={"topic": topic})
-        made = self.session.scalars(select(Application).order_by(Application.id.desc())).first()
-        parts = {"change": {"reason": "Rekryteringen tog tid.", **told}, "amounts": amounts}
-        for key, typed in parts.items():
-            if typed:
-                address = f"/ansokningar/{made.id}/del/{key}"
-                shown = self.owner.get(address).tree.iter("input")
-                kept = {one.get("name"): one.get("value") or "" for one in shown}
-                assert self.owner.post(address, data=kept | typed).status_code == 303
-        return made
+        application = self.session.scalars(
+            select(Application).order_by(Application.id.desc())
+        ).first()
+        parts = {
+            "change": {"reason": "Rekryteringen tog tid.", **change_answers},
+            "amounts": amounts,
+        }
+        for key, new_values in parts.items():
+            if new_values:
+                address = f"/ansokningar/{application.id}/del/{key}"
+                inputs = self.owner.get(address).tree.iter("input")
+                current_values = {field.get("name"): field.get("value") or "" for field in inputs}
+                assert self.owner.post(address, data=current_values | new_values).status_code == 303
+        return application
 
-    def check(self, made) -> str:
+    def check(self, application) -> str:
         """Return the text of the application's check page."""
-        return plain(self.owner.get(f"/ansokningar/{made.id}/kontroll").words)
+        return collapse_whitespace(self.owner.get(f"/ansokningar/{application.id}/kontroll").words)
 
-    def send(self, made) -> Application:
+    def send(self, application) -> Application:
         """Submit the application and advance it until it is ready for the board."""
-        sent = self.owner.post(f"/ansokningar/{made.id}/skicka-in", data={"confirmed": "y"})
-        assert sent.status_code == 303, sent.words
+        response = self.owner.post(
+            f"/ansokningar/{application.id}/skicka-in", data={"confirmed": "y"}
+        )
+        assert response.status_code == 303, response.words
         for event in (ApplicationEvent.REGISTER, ApplicationEvent.MAKE_READY):
-            advance_application(self.session, self.actor, made, event, "gick vidare")
-        return made
+            advance_application(self.session, self.actor, application, event, "gick vidare")
+        return application
 
-    def decide(self, made, kind=DecisionKind.GRANT, **values) -> list[str]:
+    def decide(self, application, kind=DecisionKind.GRANT, **values) -> list[str]:
         """Decide the application at a meeting and return the paragraph's clauses."""
-        self.meeting = decided(self.session, self.world, made, kind, **values)
+        self.meeting = decide_at_meeting(self.session, self.world, application, kind, **values)
         self.on(self.meeting.held_on)
-        return list(map(plain, board.clauses_of(self.session, self.meeting, made.case_id)))
+        return list(
+            map(
+                collapse_whitespace,
+                board.get_case_clauses(self.session, self.meeting, application.case_id),
+            )
+        )
 
-    def offer(self, made):
+    def offer(self, application):
         """Write the application's agreement and offer it for signing."""
-        own = {"actor": self.actor, "application_id": made.id}
-        row = agreement_services.begin_agreement(self.session, **own)
-        assert self.office.get(f"/ansokningar/{made.id}/overenskommelse").status_code == 200
-        terms = replace(agreement_services.read_terms(row), **self.signatories)
-        agreement_services.save_agreement(self.session, version=row.version_id, terms=terms, **own)
-        return agreement_services.offer_agreement(self.session, **own)
+        service_args = {"actor": self.actor, "application_id": application.id}
+        agreement = agreement_services.begin_agreement(self.session, **service_args)
+        assert self.office.get(f"/ansokningar/{application.id}/overenskommelse").status_code == 200
+        terms = replace(agreement_services.read_terms(agreement), **self.signatories)
+        agreement_services.save_agreement(
+            self.session, version=agreement.version_id, terms=terms, **service_args
+        )
+        return agreement_services.offer_agreement(self.session, **service_args)
 
-    def sign(self, made):
+    def sign(self, application):
         """Post the agreement's paper signature and return the response."""
-        data = {"signed_on": str(time.today()), "signed_by": "on_paper"}
-        address = f"/ansokningar/{made.id}/overenskommelse/underskrift"
-        return self.office.post(address, data={**data, "file": (io.BytesIO(PDF), "sida.pdf")})
+        form_data = {"signed_on": str(time.today()), "signed_by": "on_paper"}
+        address = f"/ansokningar/{application.id}/overenskommelse/underskrift"
+        return self.office.post(address, data={**form_data, "file": (io.BytesIO(PDF), "sida.pdf")})
 
-    def agree(self, made):
+    def agree(self, application):
         """Offer and sign the application's agreement."""
-        row = self.offer(made)
-        signed = self.sign(made)
-        assert signed.status_code == 303, signed.words
-        return row
+        agreement = self.offer(application)
+        response = self.sign(application)
+        assert response.status_code == 303, response.words
+        return agreement
 
     def holds(self, kronor: dict[int, int]) -> None:
         """Assert that every view of the granted money matches these kronor per year."""
-        found, total = self.initiative, sum(kronor.values()) * KR
+        initiative, total = self.initiative, sum(kronor.values()) * KR
         assert self.frame == kronor
-        by_year = read_initiative(self.session, found).by_year(Measure.GRANTED)
+        by_year = read_initiative(self.session, initiative).by_year(Measure.GRANTED)
         assert by_year == {year: amount * KR for year, amount in kronor.items()}
-        assert sum_granted(self.session, found) == total
-        assert sum(one.ore for one in queries.list_granted_lines(self.session, found)) == total
-        assert sum(one.ore for one in queries.list_planned_payments(self.session, found)) == total
+        assert sum_granted(self.session, initiative) == total
         assert (
-            sum(one.granted_ore for one in open_data_queries.list_public_grants(self.session))
+            sum(line.ore for line in queries.list_granted_lines(self.session, initiative)) == total
+        )
+        assert (
+            sum(payment.ore for payment in queries.list_planned_payments(self.session, initiative))
+            == total
+        )
+        assert (
+            sum(grant.granted_ore for grant in open_data_queries.list_public_grants(self.session))
             == total
         )

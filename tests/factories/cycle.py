@@ -24,8 +24,8 @@ from app.meetings.minutes.services import confirm_text, freezing, writing
 from app.meetings.minutes.services.session import close_meeting, open_meeting, set_duties
 from app.meetings.signing import services as signing
 from tests.factories.people import PASSWORD, World, create_member_boards
-from tests.support.kept import kept
-from tests.support.second_factor import strong
+from tests.support.kept import cached_factory
+from tests.support.second_factor import build_signing_credentials
 
 HELD = date(2016, 11, 18)
 AFTERNOON = datetime(2016, 11, 21, 13, 0, tzinfo=UTC)  # the Monday after, in Swedish time 14.00
@@ -36,8 +36,8 @@ def office(world: World) -> Actor:
     return world.actor(world.director, Role.DIRECTOR)
 
 
-@kept
-def summoned(session: Session, world: World, held_on: date = HELD) -> Meeting:
+@cached_factory
+def create_summoned_meeting(session: Session, world: World, held_on: date = HELD) -> Meeting:
     """Make a meeting with two items besides the standing ones and send its summons."""
     actor = office(world)
     meeting = agenda_services.create_meeting(
@@ -72,30 +72,33 @@ def summoned(session: Session, world: World, held_on: date = HELD) -> Meeting:
     return meeting
 
 
-@kept
-def drafted(session: Session, world: World, held_on: date = HELD) -> Meeting:
+@cached_factory
+def create_closed_meeting(session: Session, world: World, held_on: date = HELD) -> Meeting:
     """Hold the meeting: chair, secretary, an attester, every decision read, closed at 14.00."""
-    return hold(session, world, summoned(session, world, held_on))
+    return hold(session, world, create_summoned_meeting(session, world, held_on))
 
 
 def hold(session: Session, world: World, meeting: Meeting) -> Meeting:
     """Open a meeting that has been summoned, read every decision, close it at 14.00."""
-    begin(session, world, meeting)
+    open_with_duties(session, world, meeting)
     return close(session, world, meeting)
 
 
-def begin(session: Session, world: World, meeting: Meeting) -> None:
+def open_with_duties(session: Session, world: World, meeting: Meeting) -> None:
     """Open a meeting that has been summoned, with a chair, a secretary and an attester."""
     actor, held_on = office(world), meeting.held_on
     open_meeting(session, actor=actor, meeting=meeting)
-    rows = {p.person_id: p.id for p in facts(session, meeting).attendees}
+    attendance_ids = {
+        attendee.person_id: attendee.id
+        for attendee in load_minutes_facts(session, meeting).attendees
+    }
     set_duties(
         session,
         actor=actor,
         meeting=meeting,
-        chair_id=rows[world.chair.person_id],
-        secretary_id=rows[world.director.person_id],
-        attester_ids=[rows[world.board_users[2].person_id]],
+        chair_id=attendance_ids[world.chair.person_id],
+        secretary_id=attendance_ids[world.director.person_id],
+        attester_ids=[attendance_ids[world.board_users[2].person_id]],
         attestation_place="Kansliet i Älvby",
         attestation_on=held_on.replace(day=max(held_on.day, 28)),
         attestation_time=time(13),
@@ -111,34 +114,40 @@ def close(session: Session, world: World, meeting: Meeting) -> Meeting:
 
 def read_every_decision(session: Session, world: World, meeting: Meeting) -> None:
     """Press save in every §, with a decision where one is asked for, and confirm its free text."""
-    minutes = facts(session, meeting)
-    for one in minutes.paragraphs:
-        wanted = one.kind in {ItemKind.DECISION, ItemKind.ELECTION} and not one.clauses
-        decision = compute_decision(minutes, one)
-        where = {"actor": office(world), "meeting": meeting, "paragraph_id": one.id}
+    minutes = load_minutes_facts(session, meeting)
+    for paragraph in minutes.paragraphs:
+        needs_decision = (
+            paragraph.kind in {ItemKind.DECISION, ItemKind.ELECTION} and not paragraph.clauses
+        )
+        decision = compute_decision(minutes, paragraph)
+        paragraph_args = {"actor": office(world), "meeting": meeting, "paragraph_id": paragraph.id}
         writing.save_paragraph(
             session,
-            **where,
-            version=one.version,
-            heading=one.heading,
-            background=one.background,
-            clauses=["godkänna förslaget"] if wanted else [each.text for each in decision.typed],
-            notes=one.notes,
+            **paragraph_args,
+            version=paragraph.version,
+            heading=paragraph.heading,
+            background=paragraph.background,
+            clauses=["godkänna förslaget"]
+            if needs_decision
+            else [clause.text for clause in decision.typed],
+            notes=paragraph.notes,
             confirmed=True,
         )
-        if one.case_id or one.deliberation.in_turn:
-            confirm_text(session, **where)
+        if paragraph.case_id or paragraph.deliberation.in_turn:
+            confirm_text(session, **paragraph_args)
 
 
-def facts(session: Session, meeting: Meeting) -> MinutesFacts:
+def load_minutes_facts(session: Session, meeting: Meeting) -> MinutesFacts:
     """Return the whole minutes."""
     return queries.load_minutes(session, meeting.id)
 
 
-@kept
-def frozen(session: Session, world: World, held_on: date = HELD) -> tuple[Meeting, MinutesVersion]:
+@cached_factory
+def create_frozen_minutes(
+    session: Session, world: World, held_on: date = HELD
+) -> tuple[Meeting, MinutesVersion]:
     """Hold a meeting and freeze its minutes; return the meeting and the version."""
-    meeting = drafted(session, world, held_on)
+    meeting = create_closed_meeting(session, world, held_on)
     return meeting, freezing.freeze_minutes(session, actor=office(world), meeting=meeting)
 
 
@@ -154,11 +163,11 @@ def sign(session: Session, _meeting: Meeting, version: MinutesVersion, user: Use
         actor=Actor(user.id, user.person_id, user.person.name),
         version_id=version.id,
         sha256=version.sha256,
-        **strong(session, user, PASSWORD),
+        **build_signing_credentials(session, user, PASSWORD),
     )
 
 
-@kept
+@cached_factory
 def sign_all(session: Session, world: World, meeting: Meeting, version: MinutesVersion) -> None:
     """Let chair, secretary and attester sign."""
     for user in signers(world):
@@ -166,7 +175,7 @@ def sign_all(session: Session, world: World, meeting: Meeting, version: MinutesV
     session.flush()
 
 
-@kept
+@cached_factory
 def freeze_and_sign(session: Session, world: World, meeting: Meeting) -> MinutesVersion:
     """Take the minutes of a closed meeting to their attestation."""
     version = freezing.freeze_minutes(session, actor=office(world), meeting=meeting)
@@ -176,17 +185,17 @@ def freeze_and_sign(session: Session, world: World, meeting: Meeting) -> Minutes
     return version
 
 
-@kept
-def attested(
+@cached_factory
+def create_attested_minutes(
     session: Session, world: World, held_on: date = HELD
 ) -> tuple[Meeting, MinutesVersion]:
     """Hold a meeting and have its minutes signed; return the meeting and the version."""
-    meeting, version = frozen(session, world, held_on)
+    meeting, version = create_frozen_minutes(session, world, held_on)
     sign_all(session, world, meeting, version)
     return meeting, version
 
 
-def watched(session: Session, until: datetime, since: datetime = AFTERNOON) -> None:
+def record_board_watch(session: Session, until: datetime, since: datetime = AFTERNOON) -> None:
     """Record that the notice board was served without a break between two moments."""
     session.add(BoardWatch(first_seen_at=since, last_seen_at=until, longest_pause=300))
     session.flush()

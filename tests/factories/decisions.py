@@ -71,7 +71,7 @@ def state_and_confirm(
 ) -> None:
     """Let the director state the ruling of the § that waits for one, and the chair confirm it."""
     record_id = find_matter(session, case_id).find_awaiting().record_id
-    where = {"case_id": case_id, "record_id": record_id}
-    stated = stating.state_ruling(session, actor=office(world), ruling=ruling, **where)
+    paragraph_args = {"case_id": case_id, "record_id": record_id}
+    stated = stating.state_ruling(session, actor=office(world), ruling=ruling, **paragraph_args)
     chair = world.actor(world.chair, Role.CHAIR)
-    stating.confirm_ruling(session, actor=chair, ruling_id=stated.id, **where)
+    stating.confirm_ruling(session, actor=chair, ruling_id=stated.id, **paragraph_args)

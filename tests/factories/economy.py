@@ -20,14 +20,14 @@ from tests.factories import board, cycle
 from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF
 from tests.factories.people import World, create_login, create_person, create_seat
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 KR = 100
 STAFF, RENT = Key("Personal", 2017), Key("Lokal", 2017)
 
 
-@kept
-def financed(session: Session, world: World) -> tuple[Initiative, User]:
+@cached_factory
+def create_financed_initiative(session: Session, world: World) -> tuple[Initiative, User]:
     """Return Vägen vidare and its owner: 80 000 kr for staff and 20 000 kr for rent in 2017.
 
     Half is planned for 3 April and half for 1 September; reports are due 15 August and 1 March.
@@ -44,13 +44,13 @@ def financed(session: Session, world: World) -> tuple[Initiative, User]:
         initiative={"ends_on": "2017-12-31"},
         budget={"periods": ["2017"], "costs": costs, "applied": {"2017": 100_000 * KR}},
     )
-    application = board.ready(session, world, applicant=person, answers=answers)
-    board.decided(session, world, application=application)
-    own = {"actor": cycle.office(world), "application_id": application.id}
+    application = board.create_ready_application(session, world, applicant=person, answers=answers)
+    board.create_decided_application(session, world, application=application)
+    service_args = {"actor": cycle.office(world), "application_id": application.id}
     with clock.frozen_at(clock.now().replace(month=3, day=10)):
-        row = services.begin_agreement(session, **own)
+        agreement = services.begin_agreement(session, **service_args)
         terms = replace(
-            services.read_terms(row),
+            services.read_terms(agreement),
             budget=read_budget({"periods": ["2017"], "costs": costs}),
             reports=(PlannedReport(date(2017, 8, 15)), PlannedReport(date(2018, 3, 1), final=True)),
             payments=tuple(
@@ -59,14 +59,14 @@ def financed(session: Session, world: World) -> tuple[Initiative, User]:
             owner_signatory="Gunvor Hedlund",
             our_signatory="Maj Ek",
         )
-        services.save_agreement(session, version=row.version_id, terms=terms, **own)
-        services.offer_agreement(session, **own)
+        services.save_agreement(session, version=agreement.version_id, terms=terms, **service_args)
+        services.offer_agreement(session, **service_args)
         services.sign_agreement(
             session,
             signed_on=clock.today(),
             signed_by=SignedBy.ON_PAPER,
             filename="sida.pdf",
             content=PDF,
-            **own,
+            **service_args,
         )
     return session.scalars(select(Initiative)).one(), user

@@ -60,7 +60,7 @@ from app.meetings.minutes.services.attendance import ModeMark, RosterMark
 from app.meetings.minutes.services.session import adjourn, close_meeting, open_meeting, set_duties
 from tests.factories.cycle import office
 from tests.factories.people import World
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 HELD = date(2017, 2, 24)
 SEATS = 6
@@ -103,7 +103,7 @@ ITEMS: tuple[tuple[str, ItemKind, tuple[str, ...]], ...] = (
 
 
 @dataclass
-class Play:
+class MeetingScript:
     """A meeting in progress, with lookups of attendees and paragraphs."""
 
     session: Session
@@ -114,42 +114,51 @@ class Play:
 
     def at(self, heading: str) -> int:
         """Return the id of the § with a heading."""
-        return next(one.id for one in self.facts.paragraphs if one.heading == heading)
+        return next(
+            paragraph.id for paragraph in self.facts.paragraphs if paragraph.heading == heading
+        )
 
     @property
     def facts(self) -> MinutesFacts:
         """Return the current minutes."""
         return queries.load_minutes(self.session, self.meeting.id)
 
-    def do(self, verb: Any, **values: Any) -> Any:
+    def do(self, service: Any, **values: Any) -> Any:
         """Call a meeting service with this session, actor and meeting."""
-        return verb(self.session, actor=self.actor, meeting=self.meeting, **values)
+        return service(self.session, actor=self.actor, meeting=self.meeting, **values)
 
 
-@kept
-def played(session: Session, world: World) -> Play:
+@cached_factory
+def play_meeting(session: Session, world: World) -> MeetingScript:
     """Plan, summon, hold and close the meeting."""
-    play = planned(session, world)
+    play = plan_meeting(session, world)
     play.do(summoning.send_summons, after_version=0, late_accepted=True)
     play.do(open_meeting)
-    play.rows = {one.name.partition(" ")[0]: one.id for one in play.facts.attendees}
-    attend(play)
-    for part in (extension, budget, application, election, opinion, premises):
-        part(play)
+    play.rows = {attendee.name.partition(" ")[0]: attendee.id for attendee in play.facts.attendees}
+    record_attendance(play)
+    for record_item in (
+        record_extension_item,
+        record_budget_item,
+        record_application_item,
+        record_election_item,
+        record_opinion_item,
+        record_premises_item,
+    ):
+        record_item(play)
     play.do(close_meeting, closed_at=time(14, 30))
-    motivate(play)
+    record_dissent_reasons(play)
     return play
 
 
-def settle_seats(session: Session) -> None:
+def set_board_seats(session: Session) -> None:
     """Let the charter say how many seats the board has."""
     session.add(Setting(name="board_seats", value=SEATS, changed_at=clock.now()))
 
 
-@kept
-def planned(session: Session, world: World) -> Play:
+@cached_factory
+def plan_meeting(session: Session, world: World) -> MeetingScript:
     """Plan the meeting with its own items, in a board of six seats."""
-    settle_seats(session)
+    set_board_seats(session)
     actor = office(world)
     meeting = agenda_services.create_meeting(
         session,
@@ -164,10 +173,10 @@ def planned(session: Session, world: World) -> Play:
         agenda.add_item(
             session, actor=actor, meeting=meeting, heading=heading, kind=kind, clauses=clauses
         )
-    return Play(session, world, meeting, actor)
+    return MeetingScript(session, world, meeting, actor)
 
 
-def attend(play: Play) -> None:
+def record_attendance(play: MeetingScript) -> None:
     """Seats, a vacant one, distance, duties, and who comes and goes."""
     rows = play.rows
     play.do(
@@ -200,10 +209,10 @@ def attend(play: Play) -> None:
     )
 
 
-def extension(play: Play) -> None:
+def record_extension_item(play: MeetingScript) -> None:
     """Record two recusals in one §, and a third that is examined and rejected."""
-    here, rows = play.at(ITEMS[0][0]), play.rows
-    span = {"from_paragraph_id": here, "to_paragraph_id": here}
+    paragraph_id, rows = play.at(ITEMS[0][0]), play.rows
+    span = {"from_paragraph_id": paragraph_id, "to_paragraph_id": paragraph_id}
     play.do(
         changes.recuse,
         attendance_id=rows["Kent"],
@@ -228,37 +237,37 @@ def extension(play: Play) -> None:
         raised_by_id=rows["Bo"],
         **span,
     )
-    decide(play, here, ITEMS[0][2])
+    decide(play, paragraph_id, ITEMS[0][2])
 
 
-def decide(play: Play, paragraph_id: int, clauses: tuple[str, ...]) -> None:
+def decide(play: MeetingScript, paragraph_id: int, clauses: tuple[str, ...]) -> None:
     """Type the att-satser of a §, and confirm them if that is asked for."""
     facts = play.facts
-    here = facts.by_id(paragraph_id)
+    paragraph = facts.by_id(paragraph_id)
     play.do(
         writing.save_paragraph,
         paragraph_id=paragraph_id,
-        version=here.version,
-        heading=here.heading,
-        background=here.background,
+        version=paragraph.version,
+        heading=paragraph.heading,
+        background=paragraph.background,
         clauses=clauses,
-        keys=[clause.key for clause in decision.compute_decision(facts, here).typed],
-        notes=here.notes,
-        dispatch_to=here.dispatch_to,
+        keys=[clause.key for clause in decision.compute_decision(facts, paragraph).typed],
+        notes=paragraph.notes,
+        dispatch_to=paragraph.dispatch_to,
         confirmed=True,
     )
     play.do(rulings.confirm_text, paragraph_id=paragraph_id)
 
 
-def budget(play: Play) -> None:
+def record_budget_item(play: MeetingScript) -> None:
     """A substitute in the vacant seat for this § only; equal votes, decided by the chair."""
-    here, rows = play.at(ITEMS[1][0]), play.rows
+    paragraph_id, rows = play.at(ITEMS[1][0]), play.rows
     play.do(
         changes.add_change,
         attendance_id=rows["Rut"],
         kind=ChangeKind.SERVING,
-        from_paragraph_id=here,
-        to_paragraph_id=here,
+        from_paragraph_id=paragraph_id,
+        to_paragraph_id=paragraph_id,
         vacant=True,
     )
     motions = [
@@ -267,34 +276,36 @@ def budget(play: Play) -> None:
         MotionFacts(0, MotionKind.AMENDMENT, (rows["Ann"],), "beloppet är 100 000 kr", True),
     ]
     for motion in motions:
-        play.do(deliberating.save_motion, paragraph_id=here, motion=motion)
-    put(play, here, PROPOSAL, REJECTION)
+        play.do(deliberating.save_motion, paragraph_id=paragraph_id, motion=motion)
+    record_proposition(play, paragraph_id, PROPOSAL, REJECTION)
     votes = {"Bo": YES, "Kent": YES, "Mia": YES, "Ann": NO, "Mats": NO, "Rut": NO}
-    vote(play, here, votes, yes=PROPOSAL, no=REJECTION, casting=YES)
-    decide(play, here, ITEMS[1][2])
-    against = next(
+    record_ballot(play, paragraph_id, votes, yes=PROPOSAL, no=REJECTION, casting=YES)
+    decide(play, paragraph_id, ITEMS[1][2])
+    rejection_motion_id = next(
         motion.id
-        for one in play.facts.paragraphs
-        if one.id == here
-        for motion in one.deliberation.motions
+        for paragraph in play.facts.paragraphs
+        if paragraph.id == paragraph_id
+        for motion in paragraph.deliberation.motions
         if motion.kind is MotionKind.REJECTION
     )
     play.do(
         deliberating.save_dissent,
-        paragraph_id=here,
-        dissent=DissentFacts(0, rows["Mats"], time(14, 20), motion_id=against),
+        paragraph_id=paragraph_id,
+        dissent=DissentFacts(0, rows["Mats"], time(14, 20), motion_id=rejection_motion_id),
     )
     adjourned = {"starts_at": time(11, 30), "ends_at": time(12, 30)}
-    play.do(adjourn, paragraph_id=here, **adjourned)
+    play.do(adjourn, paragraph_id=paragraph_id, **adjourned)
 
 
-def put(play: Play, paragraph_id: int, winner: Option, loser: Option) -> None:
+def record_proposition(
+    play: MeetingScript, paragraph_id: int, winner: Option, loser: Option
+) -> None:
     proposition = PropositionFacts(0, winner=winner, loser=loser)
     play.do(deliberating.save_proposition, paragraph_id=paragraph_id, proposition=proposition)
 
 
-def vote(
-    play: Play,
+def record_ballot(
+    play: MeetingScript,
     paragraph_id: int,
     votes: dict[str, Choice],
     *,
@@ -316,41 +327,43 @@ def vote(
     play.do(deliberating.save_ballot, paragraph_id=paragraph_id, ballot=ballot)
 
 
-def application(play: Play) -> None:
+def record_application_item(play: MeetingScript) -> None:
     """Two ballots in one §; in the second a yes is for rejection. One abstains, one stays out."""
-    here, rows = play.at(ITEMS[2][0]), play.rows
-    back = MotionFacts(
+    paragraph_id, rows = play.at(ITEMS[2][0]), play.rows
+    referral_motion = MotionFacts(
         0,
         MotionKind.REFERRAL_BACK,
         (rows["Ann"],),
         ending=Ending(Outcome.REFERRED_BACK, "budgeten ska förtydligas"),
     )
-    saved = play.do(deliberating.save_motion, paragraph_id=here, motion=back)
+    saved = play.do(deliberating.save_motion, paragraph_id=paragraph_id, motion=referral_motion)
     referral = Option(OptionKind.MOTION, saved.id)
     rejection = MotionFacts(0, MotionKind.REJECTION, (rows["Kent"],))
-    play.do(deliberating.save_motion, paragraph_id=here, motion=rejection)
-    play.do(deliberating.set_not_taking_part, paragraph_id=here, attendance_ids=[rows["Mia"]])
-    put(play, here, TODAY, referral)
-    first = {"Bo": YES, "Kent": YES, "Mats": YES, "Ann": NO}
-    vote(play, here, first, yes=TODAY, no=referral)
-    put(play, here, REJECTION, PROPOSAL)
-    second = {"Bo": YES, "Kent": YES, "Mats": NO, "Ann": ABSTAINS}
+    play.do(deliberating.save_motion, paragraph_id=paragraph_id, motion=rejection)
+    play.do(
+        deliberating.set_not_taking_part, paragraph_id=paragraph_id, attendance_ids=[rows["Mia"]]
+    )
+    record_proposition(play, paragraph_id, TODAY, referral)
+    first_votes = {"Bo": YES, "Kent": YES, "Mats": YES, "Ann": NO}
+    record_ballot(play, paragraph_id, first_votes, yes=TODAY, no=referral)
+    record_proposition(play, paragraph_id, REJECTION, PROPOSAL)
+    second_votes = {"Bo": YES, "Kent": YES, "Mats": NO, "Ann": ABSTAINS}
     labels = ("avslag på ansökan", "bifall till ansökan")
-    vote(play, here, second, yes=REJECTION, no=PROPOSAL, labels=labels)
+    record_ballot(play, paragraph_id, second_votes, yes=REJECTION, no=PROPOSAL, labels=labels)
     reasons = "motivera avslaget med att insatsen inte bygger på ett gemensamt behov"
-    decide(play, here, (reasons,))
+    decide(play, paragraph_id, (reasons,))
     statement = StatementFacts(
         0,
         StatementKind.PARTICULAR,
         "Jag hade velat se en fördjupad beredning innan styrelsen tog ställning.",
         rows["Ann"],
     )
-    play.do(deliberating.save_statement, paragraph_id=here, statement=statement)
+    play.do(deliberating.save_statement, paragraph_id=paragraph_id, statement=statement)
 
 
-def election(play: Play) -> None:
+def record_election_item(play: MeetingScript) -> None:
     """An election by slips, where the votes are equal and the lot decides."""
-    here = play.at(ITEMS[3][0])
+    paragraph_id = play.at(ITEMS[3][0])
     ballot = BallotFacts(
         0,
         kind=BallotKind.ELECTION,
@@ -359,39 +372,41 @@ def election(play: Play) -> None:
         candidates=(CandidateFacts("Kent Arvidsson", 2), CandidateFacts("Mia Brolin", 2)),
         lot_fell_on="Mia Brolin",
     )
-    play.do(deliberating.save_ballot, paragraph_id=here, ballot=ballot)
-    decide(play, here, ("välja Mia Brolin till representant i länsnätverket för 2017",))
+    play.do(deliberating.save_ballot, paragraph_id=paragraph_id, ballot=ballot)
+    decide(play, paragraph_id, ("välja Mia Brolin till representant i länsnätverket för 2017",))
 
 
-def opinion(play: Play) -> None:
+def record_opinion_item(play: MeetingScript) -> None:
     """Another chair and another secretary for one §, behind closed doors, attested at once."""
-    here, rows = play.at(ITEMS[4][0]), play.rows
-    span = {"from_paragraph_id": here, "to_paragraph_id": here}
+    paragraph_id, rows = play.at(ITEMS[4][0]), play.rows
+    span = {"from_paragraph_id": paragraph_id, "to_paragraph_id": paragraph_id}
     play.do(changes.add_change, attendance_id=rows["Ann"], kind=ChangeKind.CHAIRING, **span)
-    play.do(outcomes.set_closed_doors, paragraph_id=here, closed=True)
-    decide(play, here, ITEMS[4][2])
-    play.do(freezing.declare_immediate, paragraph_id=here)
+    play.do(outcomes.set_closed_doors, paragraph_id=paragraph_id, closed=True)
+    decide(play, paragraph_id, ITEMS[4][2])
+    play.do(freezing.declare_immediate, paragraph_id=paragraph_id)
 
 
-def premises(play: Play) -> None:
+def record_premises_item(play: MeetingScript) -> None:
     """The matter is tabled until the meeting in June."""
-    here = play.at(ITEMS[5][0])
+    paragraph_id = play.at(ITEMS[5][0])
     play.do(
         outcomes.set_outcome,
-        paragraph_id=here,
+        paragraph_id=paragraph_id,
         outcome=Outcome.TABLED,
         until=date(2017, 6, 16),
     )
 
 
-def motivate(play: Play) -> None:
+def record_dissent_reasons(play: MeetingScript) -> None:
     """Add the dissenter's written reasons before the attestation."""
-    here = play.at(ITEMS[1][0])
-    paragraph = next(one for one in play.facts.paragraphs if one.id == here)
+    paragraph_id = play.at(ITEMS[1][0])
+    paragraph = next(
+        candidate for candidate in play.facts.paragraphs if candidate.id == paragraph_id
+    )
     dissent = paragraph.deliberation.dissents[0]
     play.do(
         deliberating.save_dissent,
-        paragraph_id=here,
+        paragraph_id=paragraph_id,
         version=editing.content_version(dissent),
         dissent=DissentFacts(
             dissent.id,
@@ -403,12 +418,12 @@ def motivate(play: Play) -> None:
     )
 
 
-def said() -> dict[str, list[str]]:
+def read_expected_text() -> dict[str, list[str]]:
     """Return the expected lines of the minutes by paragraph heading."""
-    found: dict[str, list[str]] = {}
+    lines_by_heading: dict[str, list[str]] = {}
     for line in _SAID.read_text(encoding="utf-8").splitlines():
         if line.startswith("# "):
-            found[line.removeprefix("# ")] = []
+            lines_by_heading[line.removeprefix("# ")] = []
         elif line:
-            found[list(found)[-1]].append(line)
-    return found
+            lines_by_heading[list(lines_by_heading)[-1]].append(line)
+    return lines_by_heading

@@ -15,36 +15,36 @@ from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.services import freezing
 from tests.factories import cycle
 from tests.factories.people import World
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 HEADING = "Förlängning av tre insatser"
 
 
-def the_paragraph(session: Session, meeting: Meeting) -> ParagraphFacts:
+def get_case_paragraph(session: Session, meeting: Meeting) -> ParagraphFacts:
     """Return the § that decides about the case."""
-    rows = cycle.facts(session, meeting).paragraphs
-    return next(one for one in rows if one.heading == HEADING)
+    paragraphs = cycle.load_minutes_facts(session, meeting).paragraphs
+    return next(paragraph for paragraph in paragraphs if paragraph.heading == HEADING)
 
 
-@kept
-def declared(session: Session, world: World) -> tuple[Meeting, ParagraphFacts]:
+@cached_factory
+def create_immediate_paragraph(session: Session, world: World) -> tuple[Meeting, ParagraphFacts]:
     """Hold the meeting and declare its § attested at once."""
-    meeting = cycle.drafted(session, world)
+    meeting = cycle.create_closed_meeting(session, world)
     freezing.declare_immediate(
         session,
         actor=cycle.office(world),
         meeting=meeting,
-        paragraph_id=the_paragraph(session, meeting).id,
+        paragraph_id=get_case_paragraph(session, meeting).id,
     )
-    return meeting, the_paragraph(session, meeting)
+    return meeting, get_case_paragraph(session, meeting)
 
 
-@kept
-def frozen(session: Session, world: World) -> tuple[Meeting, MinutesVersion]:
+@cached_factory
+def create_frozen_paragraph(session: Session, world: World) -> tuple[Meeting, MinutesVersion]:
     """Hold the meeting and freeze its immediately attested § separately."""
-    meeting, one = declared(session, world)
+    meeting, paragraph = create_immediate_paragraph(session, world)
     version = freezing.freeze_immediate(
-        session, actor=cycle.office(world), meeting=meeting, paragraph_id=one.id
+        session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id
     )
     return meeting, version
 
@@ -61,10 +61,10 @@ def sign(session: Session, version: MinutesVersion, user: User) -> None:
     )
 
 
-@kept
-def attested(session: Session, world: World) -> tuple[Meeting, MinutesVersion]:
+@cached_factory
+def create_attested_paragraph(session: Session, world: World) -> tuple[Meeting, MinutesVersion]:
     """Hold the meeting and have everybody sign its immediately attested §."""
-    meeting, version = frozen(session, world)
+    meeting, version = create_frozen_paragraph(session, world)
     for user in cycle.signers(world):
         sign(session, version, user)
     return meeting, version

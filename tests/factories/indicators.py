@@ -13,7 +13,7 @@ _FIRST = catalogue.NATIONAL["1.ongoing"]
 _OWN = AskedQuestion("own.1", "ongoing", "Trivs du?", ("Nej", "Ja"), 1)
 
 
-def _counts(part: int, whole: int) -> dict[str, list[int]]:
+def _build_counts(part: int, whole: int) -> dict[str, list[int]]:
     low = whole - part
     return {"sheets": [whole], "1.ongoing": [0, 0, 0, low, part, 0], _OWN.key: [low, part]}
 
@@ -39,6 +39,6 @@ def closed_survey(
     }
     services.transition_survey(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
     for name, answers in initiatives.items():
-        counts = {"women": _counts(*answers[:2]), "men": _counts(*answers[2:])}
+        counts = {"women": _build_counts(*answers[:2]), "men": _build_counts(*answers[2:])}
         answering.add_bundle(session, actor=actor, link=links[name], counts=counts)
     services.transition_survey(session, actor=actor, survey=survey, event=SurveyEvent.CLOSE)

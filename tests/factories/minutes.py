@@ -19,7 +19,7 @@ from app.meetings.minutes.queries import writing
 from app.meetings.minutes.services import attendance, changes
 from app.meetings.minutes.services.attendance import RosterMark
 from app.meetings.minutes.services.session import open_meeting
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 
 @dataclass
@@ -42,17 +42,19 @@ class SeedMeeting:
 
     def user(self, key: str) -> User:
         """Return the login of one of the seed's people."""
-        found = self.cast.people[key].user
-        assert found is not None
-        return found
+        user = self.cast.people[key].user
+        assert user is not None
+        return user
 
     def attendee(self, key: str) -> int:
         """Return the id on the roster of one of the seed's people."""
-        wanted, rows = (
+        person_id, attendances = (
             self.cast.people[key].id,
             writing.list_attendances(self.session, self.meeting.id),
         )
-        return next(one.id for one in rows if one.person_id == wanted)
+        return next(
+            attendance.id for attendance in attendances if attendance.person_id == person_id
+        )
 
     def paragraph(self, number: int) -> int:
         """Return the id of a § by its (preliminary) number."""
@@ -60,16 +62,16 @@ class SeedMeeting:
         return rows[number - seed_minutes.CONTINUE_FROM - 1].id
 
 
-@kept
+@cached_factory
 def seed_minutes_opened(session: Session) -> SeedMeeting:
     """Play the meeting up to its opening: roster and §§ as they come from seats and agenda."""
-    made = seed_minutes_summoned(session)
-    open_meeting(session, actor=made.actor, meeting=made.meeting)
+    seed = seed_minutes_summoned(session)
+    open_meeting(session, actor=seed.actor, meeting=seed.meeting)
     session.commit()
-    return made
+    return seed
 
 
-@kept
+@cached_factory
 def seed_minutes_summoned(session: Session) -> SeedMeeting:
     """Play the meeting up to the sent summons."""
     cast = load_association(session)
@@ -80,31 +82,33 @@ def seed_minutes_summoned(session: Session) -> SeedMeeting:
     return SeedMeeting(session, meeting, cast)
 
 
-@kept
+@cached_factory
 def seed_minutes_closed(session: Session) -> SeedMeeting:
     """Play the whole meeting, written and closed."""
-    made = seed_minutes_summoned(session)
-    seed_minutes_play.hold_meeting(made.cast, made.meeting)
+    seed = seed_minutes_summoned(session)
+    seed_minutes_play.hold_meeting(seed.cast, seed.meeting)
     session.commit()
-    return made
+    return seed
 
 
-def mark_present(made: SeedMeeting, key: str, **values: Any) -> None:
+def mark_present(seed: SeedMeeting, key: str, **values: Any) -> None:
     """Mark one person of the roster."""
-    marks = [RosterMark(made.attendee(key), **values)]
-    attendance.set_attendance(made.session, actor=made.actor, meeting=made.meeting, marks=marks)
+    marks = [RosterMark(seed.attendee(key), **values)]
+    attendance.set_attendance(seed.session, actor=seed.actor, meeting=seed.meeting, marks=marks)
 
 
-def add_change(made: SeedMeeting, key: str, kind: ChangeKind, first: int, **values: Any) -> None:
+def add_change(
+    seed: SeedMeeting, key: str, kind: ChangeKind, first_number: int, **values: Any
+) -> None:
     """Add an attendance change that starts at a paragraph number."""
     if "last" in values:
-        values["to_paragraph_id"] = made.paragraph(values.pop("last"))
+        values["to_paragraph_id"] = seed.paragraph(values.pop("last"))
     changes.add_change(
-        made.session,
-        actor=made.actor,
-        meeting=made.meeting,
-        attendance_id=made.attendee(key),
+        seed.session,
+        actor=seed.actor,
+        meeting=seed.meeting,
+        attendance_id=seed.attendee(key),
         kind=kind,
-        from_paragraph_id=made.paragraph(first),
+        from_paragraph_id=seed.paragraph(first_number),
         **values,
     )

@@ -16,7 +16,7 @@ from app.site.imports import documents
 from app.site.imports.domain.source import Source
 from tests.factories import people
 from tests.support.html_client import HtmlClient, Page
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 DATA = Path(__file__).parents[1] / "data" / "moving_in"
 START = "/forbundet/flytta-in"
@@ -33,7 +33,7 @@ MEMBERS = {
 }
 
 
-@kept
+@cached_factory
 def new_association(session: Session, password: str | None = None) -> User:
     """Make the association as it is on its first day; return its director."""
     people.create_association(
@@ -47,12 +47,12 @@ def new_association(session: Session, password: str | None = None) -> User:
     return people.create_login(session, tuva, password=password)
 
 
-def as_pasted(text: str) -> Source:
+def read_pasted_text(text: str) -> Source:
     """Read text as an import source pasted from Excel, Word or Outlook."""
     return documents.read_source(documents.PASTED, text.encode())
 
 
-def bring(client: HtmlClient, *files: Path | tuple, kind="people", text="") -> Page:
+def upload_for_import(client: HtmlClient, *files: Path | tuple, kind="people", text="") -> Page:
     """Upload files and pasted text into one import draft, and return the resulting page.
 
     A file is (name, content), (name, content, kind), or a path whose folder gives its kind.
@@ -60,26 +60,30 @@ def bring(client: HtmlClient, *files: Path | tuple, kind="people", text="") -> P
     by_kind = {}
     for file in files:
         if isinstance(file, Path):
-            name, content, *own = file.name, file.read_bytes(), KIND_OF_FOLDER[file.parent.name[0]]
+            name, content, *file_kind = (
+                file.name,
+                file.read_bytes(),
+                KIND_OF_FOLDER[file.parent.name[0]],
+            )
         else:
-            name, content, *own = file
-        by_kind.setdefault(own[0] if own else kind, []).append((BytesIO(content), name))
+            name, content, *file_kind = file
+        by_kind.setdefault(file_kind[0] if file_kind else kind, []).append((BytesIO(content), name))
     if text or not files:
         by_kind.setdefault(kind, [])
-    address = START
-    for own, sent in by_kind.items():
-        data = {"files": sent, "kind": own, "text": text if own == kind else ""}
-        page = client.post(address, data=data, follow_redirects=True)
-        address = START if page.request.path == START else f"{page.request.path}/fler"
+    path = START
+    for file_kind, uploads in by_kind.items():
+        form_data = {"files": uploads, "kind": file_kind, "text": text if file_kind == kind else ""}
+        page = client.post(path, data=form_data, follow_redirects=True)
+        path = START if page.request.path == START else f"{page.request.path}/fler"
     return page
 
 
-def press(client: HtmlClient, review: Page, act: str = "save", **changed: str) -> Page:
+def submit_review(client: HtmlClient, review: Page, act: str = "save", **changed: str) -> Page:
     """Send the review with its totals confirmed; ``changed`` names fields as "0.email"."""
-    data = review.form() | {"do": act}
-    data["totals"] = "".join(re.findall(r'name="totals" value="([^"]*)"', review.text))
-    for end, value in changed.items():
-        place, _, field = end.partition(".")
-        row = next(name for name in data if name.endswith(f"-{place}.shown"))
-        data[row.replace("shown", field)] = value
-    return client.post(review.request.full_path, data=data, follow_redirects=True)
+    form_data = review.form() | {"do": act}
+    form_data["totals"] = "".join(re.findall(r'name="totals" value="([^"]*)"', review.text))
+    for field_key, value in changed.items():
+        place, _, field = field_key.partition(".")
+        row = next(name for name in form_data if name.endswith(f"-{place}.shown"))
+        form_data[row.replace("shown", field)] = value
+    return client.post(review.request.full_path, data=form_data, follow_redirects=True)

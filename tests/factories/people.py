@@ -20,7 +20,7 @@ from app.association.organisation.models import (
 )
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 from tests.support.people import next_position
 
 PASSWORD = "tre gröna tunnor ljung"
@@ -75,29 +75,29 @@ def create_notice_board(
 
 def create_person(session: Session, name: str = "Åsa Öberg", **values: object) -> Person:
     """Make a person without a login; the last word of the name is the family name."""
-    person = _person(name, **values)
+    person = _build_person(name, **values)
     session.add(person)
     session.flush()
     return person
 
 
-def _person(name: str, **values: object) -> Person:
-    given, _, family = name.rpartition(" ")
-    key = sort_key(family, given)
-    return Person(given_name=given, family_name=family, sort_key=key, **values)
+def _build_person(name: str, **values: object) -> Person:
+    given_name, _, family_name = name.rpartition(" ")
+    key = sort_key(family_name, given_name)
+    return Person(given_name=given_name, family_name=family_name, sort_key=key, **values)
 
 
 def create_login(
     session: Session, person: Person, *, email: str = "", password: str | None = PASSWORD
 ) -> User:
     """Give a person a login with ``PASSWORD`` (hashed once per run), or one without a password."""
-    user = _login(person, email, password)
+    user = _build_user(person, email, password)
     session.add(user)
     session.flush()
     return user
 
 
-def _login(person: Person, email: str, password: str | None) -> User:
+def _build_user(person: Person, email: str, password: str | None) -> User:
     address = email or person.email or f"person{person.id}@alvbygden.example"
     hashed = None
     if password is not None:
@@ -164,8 +164,10 @@ class World:
 
     def actor(self, user: User, *roles: Role) -> Actor:
         """Return an actor for the user; board roles are held in the board."""
-        inside = {Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE}
-        return actor_for(user, *((r, self.board.id if r in inside else None) for r in roles))
+        board_roles = {Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE}
+        return actor_for(
+            user, *((role, self.board.id if role in board_roles else None) for role in roles)
+        )
 
 
 MEMBERS = (
@@ -179,7 +181,7 @@ REGULARS = ("Bo Almqvist", "Ann Edvall", "Kent Arvidsson", "Mia Brolin", "Mats L
 SUBSTITUTES = ("Britt Westin", "Asta Viklander", "Hans Jonsered", "Jon Söderlind", "Rut Boman")
 
 
-@kept
+@cached_factory
 def create_world(session: Session, *, logins: bool = True) -> World:
     """Make an association that lacks nothing: five members, ten seats, office, group, auditor.
 
@@ -187,12 +189,12 @@ def create_world(session: Session, *, logins: bool = True) -> World:
     """
     password = PASSWORD if logins else None
 
-    def someone(name: str, role: Role, body: Body | None = None, **values: object) -> User:
+    def add_seated_user(name: str, role: Role, body: Body | None = None, **values: object) -> User:
         first, _, last = name.lower().partition(" ")
         plain = f"{first}.{last}".translate(str.maketrans("åäöé", "aaoe"))
-        person = _person(name, email=f"{plain}@alvbygden.example")
+        person = _build_person(name, email=f"{plain}@alvbygden.example")
         seat = Seat(person=person, role=role, body=body, **{"valid_from": TERM, **values})
-        user = _login(person, "", password)
+        user = _build_user(person, "", password)
         session.add_all([person, seat, user])  # written together at the end: many tests need it
         return user
 
@@ -206,15 +208,15 @@ def create_world(session: Session, *, logins: bool = True) -> World:
         board=board,
         group=group,
         notice_board=create_notice_board(session),
-        director=someone("Maj Lindell", Role.DIRECTOR),
-        administrator=someone("Inga Stolt", Role.ADMINISTRATOR),
-        auditor=someone("Rolf Revelj", Role.AUDITOR),
+        director=add_seated_user("Maj Lindell", Role.DIRECTOR),
+        administrator=add_seated_user("Inga Stolt", Role.ADMINISTRATOR),
+        auditor=add_seated_user("Rolf Revelj", Role.AUDITOR),
     )
     roles = (Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.REGULAR, Role.REGULAR)
     last_day = date(2019, 3, 31)
-    for names, held in ((REGULARS, roles), (SUBSTITUTES, (Role.SUBSTITUTE,) * 5)):
+    for names, seat_roles in ((REGULARS, roles), (SUBSTITUTES, (Role.SUBSTITUTE,) * 5)):
         world.board_users += [
-            someone(
+            add_seated_user(
                 name,
                 role,
                 board,
@@ -223,11 +225,11 @@ def create_world(session: Session, *, logins: bool = True) -> World:
                 valid_to=last_day,
             )
             for order, (name, role, member) in enumerate(
-                zip(names, held, members, strict=True), start=1
+                zip(names, seat_roles, members, strict=True), start=1
             )
         ]
     world.group_users = [
-        someone(f"Gun Gruppman{letter}", Role.MEMBER, group, member_organisation=member)
+        add_seated_user(f"Gun Gruppman{letter}", Role.MEMBER, group, member_organisation=member)
         for letter, member in zip("abcde", members, strict=True)
     ]
     session.flush()

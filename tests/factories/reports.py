@@ -58,41 +58,45 @@ def create_initiative(
         signed_by=SignedBy.ON_PAPER,
         budget={"costs": [{"category": "staff", "text": "Personal", "amounts": amounts}]},
         reports=[
-            AgreementReport(due_on=one.due_on, final=one.final)
-            for one in build_default_reports(first, last, rhythm)
+            AgreementReport(due_on=report.due_on, final=report.final)
+            for report in build_default_reports(first, last, rhythm)
         ],
     )
     session.add(agreement)
     session.flush()
     on_agreement_signed(session, actor, SignedAgreement(agreement.id, application.id, first))
-    found = initiatives.find_initiative_for_application(session, application.id)
-    assert found
-    return found
+    initiative = initiatives.find_initiative_for_application(session, application.id)
+    assert initiative
+    return initiative
 
 
 def send_report(
     session: Session,
     actor: Actor,
-    found: Initiative,
+    initiative: Initiative,
     used: Mapping[tuple[str, int], int] | None = None,
     *,
     accept: bool = False,
 ) -> ProgressReport:
     """Send the report that is next; ``used`` is öre by granted line, nought for those left out."""
     session.flush()
-    session.refresh(found)  # a page may have started it
-    own = queries.get_schedule(session, found)
-    assert own.owed
-    sheet = build_sheet(session, own, own.owed.number)
+    session.refresh(initiative)  # a page may have started it
+    schedule = queries.get_schedule(session, initiative)
+    assert schedule.owed
+    sheet = build_sheet(session, schedule, schedule.owed.number)
     answers = {**invented(sheet), "reason": "Vi har räknat om."}
     if used is not None:
-        answers |= {name: used.get((one.text, one.year), 0) for name, one in sheet.lines.items()}
-    which: dict[str, Any] = {"actor": actor, "initiative": found, "number": own.owed.number}
-    begun = own.rows.get(own.owed.number)
-    row = services.save_report(
-        session, version=begun.version_id if begun else 0, answers=answers, **which
+        answers |= {name: used.get((line.text, line.year), 0) for name, line in sheet.lines.items()}
+    service_args: dict[str, Any] = {
+        "actor": actor,
+        "initiative": initiative,
+        "number": schedule.owed.number,
+    }
+    draft = schedule.rows.get(schedule.owed.number)
+    report = services.save_report(
+        session, version=draft.version_id if draft else 0, answers=answers, **service_args
     )
-    services.send_report(session, version=row.version_id, **which)
+    services.send_report(session, version=report.version_id, **service_args)
     if accept:
-        services.accept_report(session, version=row.version_id, **which)
-    return row
+        services.accept_report(session, version=report.version_id, **service_args)
+    return report

@@ -27,20 +27,20 @@ LINES = all_lines(
 )
 
 
-def booked(year, *posts, month=12, opening=None, **kronor) -> BookOutcome:
+def build_outcome(year, *posts, month=12, opening=None, **kronor) -> BookOutcome:
     """Return books with kronor on some lines."""
-    own = (
+    line_posts = (
         AccountPost(f"{n}", key, LINES[key], value * KR)
         for n, (key, value) in enumerate(kronor.items())
     )
-    return BookOutcome(year, date(year, month, 31), 1, False, (*own, *posts), opening)
+    return BookOutcome(year, date(year, month, 31), 1, False, (*line_posts, *posts), opening)
 
 
 def initiative(number):
     return build_funded_activity(NAMES.get(number, f"Insats {number}"), initiative_id=number)
 
 
-def expected(heading, kronor) -> operations.Expected:
+def build_expected(heading, kronor) -> operations.Expected:
     """Return a budget or a forecast from kronor by line, or by (line, activity)."""
     entries = []
     for key, value in kronor.items():
@@ -50,11 +50,11 @@ def expected(heading, kronor) -> operations.Expected:
     return operations.Expected(heading, entries)
 
 
-def on_initiative(number, kronor) -> AccountPost:
+def build_initiative_post(number, kronor) -> AccountPost:
     return AccountPost("4010", "Insatser", LINES["individual"], kronor * KR, initiative(number))
 
 
-def tables(now, before=None, *, budget=None, forecast=None, years=()) -> list[Table]:
+def build_tables(now, before=None, *, budget=None, forecast=None, years=()) -> list[Table]:
     books = accounts.Books(now, before, LINES)
     numbered = notes.build_notes(books)
     statements = (
@@ -72,11 +72,13 @@ def tables(now, before=None, *, budget=None, forecast=None, years=()) -> list[Ta
         operations.build_costs_chart(books, budget, forecast),
     ]
     return [
-        one.table if isinstance(one, Chart) else one for one in parts if not isinstance(one, str)
+        part.table if isinstance(part, Chart) else part
+        for part in parts
+        if not isinstance(part, str)
     ]
 
 
-def put_in(every, figures) -> list[Table]:
+def override_cells(source_tables, figures) -> list[Table]:
     """Return the tables with other figures in some cells: {("table.row", column): kronor}."""
 
     def cell(name, place, old):
@@ -84,19 +86,31 @@ def put_in(every, figures) -> list[Table]:
             return old
         return replace(old, value=figures[name, place] * (KR if old.unit is Unit.ORE else 1))
 
-    def changed(table, row):
-        cells = (cell(f"{table.key}.{row.key}", *one) for one in enumerate(row.cells))
+    def override_row(table, row):
+        cells = (
+            cell(f"{table.key}.{row.key}", *indexed_cell) for indexed_cell in enumerate(row.cells)
+        )
         return replace(row, cells=tuple(cells))
 
-    return [replace(one, rows=tuple(changed(one, row) for row in one.rows)) for one in every]
+    return [
+        replace(
+            source_table, rows=tuple(override_row(source_table, row) for row in source_table.rows)
+        )
+        for source_table in source_tables
+    ]
 
 
-def plain(text: str) -> str:
+def replace_nbsp(text: str) -> str:
     return text.replace("\u00a0", " ")
 
 
-def printed(every, name) -> list[str]:
+def get_row_texts(all_tables, name) -> list[str]:
     """Return the texts of one row."""
     key, _, row = name.partition(".")
-    table = next(one for one in every if one.key == key)
-    return [plain(cell.text) for one in table.rows if one.key == row for cell in one.cells]
+    table = next(candidate for candidate in all_tables if candidate.key == key)
+    return [
+        replace_nbsp(cell.text)
+        for table_row in table.rows
+        if table_row.key == row
+        for cell in table_row.cells
+    ]

@@ -16,7 +16,9 @@ QUESTIONS = domain.filter_group_questions("ongoing", catalogue.QUESTIONS)
 FIRST, YES_OR_NO = QUESTIONS[0], QUESTIONS[3]
 
 
-def drafted(session: Session, actor: Actor, year: int = 2017, **link: Any) -> SurveyInvitation:
+def create_draft_survey(
+    session: Session, actor: Actor, year: int = 2017, **link: Any
+) -> SurveyInvitation:
     """Return the participants' link of a draft with the national questions."""
     survey = services.create_survey(
         session,
@@ -29,23 +31,31 @@ def drafted(session: Session, actor: Actor, year: int = 2017, **link: Any) -> Su
     return services.create_invitation(session, actor=actor, survey=survey, group="ongoing", **link)
 
 
-def opened(session: Session, actor: Actor, year: int = 2017, **link: Any) -> SurveyInvitation:
+def create_open_survey(
+    session: Session, actor: Actor, year: int = 2017, **link: Any
+) -> SurveyInvitation:
     """Create and open a survey with the national questions; return the participants' link."""
-    made = drafted(session, actor, year, **link)
-    services.transition_survey(session, actor=actor, survey=made.survey, event=SurveyEvent.OPEN)
-    return made
+    invitation = create_draft_survey(session, actor, year, **link)
+    services.transition_survey(
+        session, actor=actor, survey=invitation.survey, event=SurveyEvent.OPEN
+    )
+    return invitation
 
 
-def closed(session: Session, actor: Actor, link: SurveyInvitation) -> Answered:
+def close_survey(session: Session, actor: Actor, link: SurveyInvitation) -> Answered:
     """Close the link's survey and return the answers received through the link."""
     services.transition_survey(session, actor=actor, survey=link.survey, event=SurveyEvent.CLOSE)
     (survey,) = queries.load_counted_surveys(session, link.survey.year)
-    return next(one for one in survey.links if (one.group, one.name) == (link.group, link.name))
+    return next(
+        answered
+        for answered in survey.links
+        if (answered.group, answered.name) == (link.group, link.name)
+    )
 
 
-def page_of(link: SurveyInvitation) -> str:
-    return f"{survey_page(link)}/lank/{link.id}"
+def build_link_path(link: SurveyInvitation) -> str:
+    return f"{build_survey_path(link)}/lank/{link.id}"
 
 
-def survey_page(link: SurveyInvitation) -> str:
+def build_survey_path(link: SurveyInvitation) -> str:
     return f"/enkater/{link.survey.year}/{link.survey_id}"

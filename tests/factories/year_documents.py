@@ -20,7 +20,7 @@ from app.reporting.annual_report.services import adopting, signing, writing
 from tests.factories import decisions, meetings
 from tests.factories.cycle import office
 from tests.factories.people import World
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 SCAN = services.Upload("Underskrifter.pdf", one_page_pdf("Underskrifter"))
 AUDIT = services.Upload("Revisionsberättelse.pdf", one_page_pdf("Revisionsberättelse"))
@@ -40,54 +40,68 @@ def sie(year: int = 2016, *, costs: int = 900_000, equity: int = 200_000) -> byt
     return "\n".join(lines).encode("cp437")
 
 
-def book(
+def import_books(
     session: Session, world: World, year: int = 2016, month: int = 12, day: int = 31, **amounts: int
 ) -> None:
     """Read in a year's books and use them."""
     actor = office(world)
-    made = books.add_book(
+    imported_book = books.add_book(
         session, actor=actor, upload=books.parse_upload("bok.se", sie(year, **amounts))
     )
-    period = books.Period(date(year, month, day), AccountChart.BAS, made.dimension)
-    books.confirm_period(session, actor=actor, book=made, version=made.version_id, period=period)
-    places = book_queries.suggest_placements(session, made)
-    books.place_accounts(session, actor=actor, book=made, version=made.version_id, places=places)
-    books.use_book(session, actor=actor, book=made, version=made.version_id)
+    period = books.Period(date(year, month, day), AccountChart.BAS, imported_book.dimension)
+    books.confirm_period(
+        session, actor=actor, book=imported_book, version=imported_book.version_id, period=period
+    )
+    places = book_queries.suggest_placements(session, imported_book)
+    books.place_accounts(
+        session, actor=actor, book=imported_book, version=imported_book.version_id, places=places
+    )
+    books.use_book(session, actor=actor, book=imported_book, version=imported_book.version_id)
 
 
-def write(session: Session, world: World, found: YearDocument, key: str, text: str) -> None:
+def write_section(
+    session: Session, world: World, document: YearDocument, key: str, text: str
+) -> None:
     """Write the section with a key."""
-    one = next(one for one in found.sections if one.key == key)
-    at = {"document_id": found.id, "section_id": one.id, "version": one.version_id}
-    writing.save_section(session, actor=office(world), **at, heading=one.heading, text=text)
+    candidate = next(section for section in document.sections if section.key == key)
+    section_args = {
+        "document_id": document.id,
+        "section_id": candidate.id,
+        "version": candidate.version_id,
+    }
+    writing.save_section(
+        session, actor=office(world), **section_args, heading=candidate.heading, text=text
+    )
 
 
-def written(
+def create_written_document(
     session: Session, world: World, kind: PaperKind = PaperKind.ANNUAL, year: int = 2016
 ) -> YearDocument:
     """Begin a document and write the sections that it must have."""
-    found = writing.create_document(session, actor=office(world), kind=kind, year=year)
-    for one in outline.OUTLINES[kind]:
-        if one.required:
-            write(session, world, found, one.key, f"Om {one.heading.lower()} {{{{ar}}}}.")
-    return found
+    document = writing.create_document(session, actor=office(world), kind=kind, year=year)
+    for section in outline.OUTLINES[kind]:
+        if section.required:
+            write_section(
+                session, world, document, section.key, f"Om {section.heading.lower()} {{{{ar}}}}."
+            )
+    return document
 
 
-@kept
-def frozen(session: Session, world: World) -> YearDocument:
+@cached_factory
+def create_frozen_report(session: Session, world: World) -> YearDocument:
     """Freeze the årsredovisning, whose result is 100 000 kr."""
-    book(session, world)
-    found = written(session, world)
-    write(session, world, found, "events", "Resultatet blev {{resultat}}.")
-    adopting.freeze_document(session, actor=office(world), document_id=found.id)
-    return found
+    import_books(session, world)
+    document = create_written_document(session, world)
+    write_section(session, world, document, "events", "Resultatet blev {{resultat}}.")
+    adopting.freeze_document(session, actor=office(world), document_id=document.id)
+    return document
 
 
-def place(session: Session, world: World, found: YearDocument) -> None:
+def place_on_agenda(session: Session, world: World, document: YearDocument) -> None:
     """Put a proposal on the agenda of a meeting of today."""
     meeting = meetings.create_meeting(session, world, held_on=clock.today())
     adopting.place_on_agenda(
-        session, actor=office(world), document_id=found.id, meeting_id=meeting.id
+        session, actor=office(world), document_id=document.id, meeting_id=meeting.id
     )
 
 
@@ -99,25 +113,29 @@ def decide(
     decisions.record_paragraph(session, document.case_id, ruling=ruling, **paragraph)
 
 
-@kept
-def adopted(session: Session, world: World) -> YearDocument:
+@cached_factory
+def create_adopted_report(session: Session, world: World) -> YearDocument:
     """Let the board adopt the årsredovisning today."""
-    found = frozen(session, world)
-    place(session, world, found)
-    decide(session, found)
-    return found
+    document = create_frozen_report(session, world)
+    place_on_agenda(session, world, document)
+    decide(session, document)
+    return document
 
 
-def on_paper(session: Session, world: World, found: YearDocument, part: slice) -> None:
+def sign_on_paper(session: Session, world: World, document: YearDocument, part: slice) -> None:
     """Register paper signatures for a slice of the awaited signers."""
-    who = [one.person_id for one in queries.list_awaited_signers(session, found)[part]]
-    at = {"actor": office(world), "document_id": found.id}
-    signing.sign_on_paper(session, **at, person_ids=who, day=clock.today(), file=SCAN)
+    person_ids = [
+        signer.person_id for signer in queries.list_awaited_signers(session, document)[part]
+    ]
+    document_args = {"actor": office(world), "document_id": document.id}
+    signing.sign_on_paper(
+        session, **document_args, person_ids=person_ids, day=clock.today(), file=SCAN
+    )
 
 
-@kept
-def signed(session: Session, world: World) -> YearDocument:
+@cached_factory
+def create_signed_report(session: Session, world: World) -> YearDocument:
     """Let every regular sign."""
-    found = adopted(session, world)
-    on_paper(session, world, found, slice(None))
-    return found
+    document = create_adopted_report(session, world)
+    sign_on_paper(session, world, document, slice(None))
+    return document

@@ -13,7 +13,7 @@ import pytest
 from flask import Flask
 
 from app import create_app
-from tests.conftest import Clock, prepare, settings_for
+from tests.conftest import Clock, build_settings, prepare_app
 from tests.factories import meetings
 from tests.factories.people import create_world
 from tests.support import demonstration
@@ -54,9 +54,9 @@ def as_user(new_client, sign_in):
 def demonstration_app(tmp_path_factory: pytest.TempPathFactory) -> tuple[Flask, Path]:
     """One application for all of them, and its file: templates and statements compile once."""
     folder = tmp_path_factory.mktemp("demonstration")
-    url, file = demonstration.empty_file(folder)
-    app = create_app(settings_for(url, folder))
-    prepare(app)
+    url, file = demonstration.create_empty_database(folder)
+    app = create_app(build_settings(url, folder))
+    prepare_app(app)
     return app, file
 
 
@@ -68,7 +68,7 @@ def demonstrated(demonstration_app: tuple[Flask, Path], clock: Clock) -> Iterato
     files = app.extensions["settings"].storage_dir
     shutil.rmtree(files, ignore_errors=True)
     files.mkdir()
-    demonstration.put_into(app, file, files)
+    demonstration.install_demo(app, file, files)
     yield app
     app.extensions.pop("recent_uses", None)
     app.extensions["engine"].dispose()

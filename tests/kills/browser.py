@@ -19,7 +19,7 @@ class UnclearError(Exception):
 
 
 @dataclass(frozen=True)
-class Answer:
+class FormResponse:
     """The server's response to a submitted form."""
 
     status: int
@@ -31,7 +31,7 @@ class Answer:
         return self.status in {302, 303}
 
 
-class _Stay(HTTPRedirectHandler):
+class _NoRedirectHandler(HTTPRedirectHandler):
     def redirect_request(self, *_: Any) -> None:
         return None
 
@@ -41,37 +41,37 @@ class Browser:
 
     def __init__(self, address: str, *, post_to: str = "") -> None:
         self.address, self.post_to = address, post_to or address
-        self.opener = build_opener(HTTPCookieProcessor(), _Stay())
+        self.opener = build_opener(HTTPCookieProcessor(), _NoRedirectHandler())
 
-    def send(self, path: str, action: str = "", file: bytes = b"", **fields: str) -> Answer:
+    def send(self, path: str, action: str = "", file: bytes = b"", **fields: str) -> FormResponse:
         """Open a page, fill in the form whose address holds ``action``, and send it."""
-        opened = self.ask(path)
-        for form in html.fromstring(opened.text or "<p></p>").forms:
+        page = self.ask(path)
+        for form in html.fromstring(page.text or "<p></p>").forms:
             target = urljoin(self.post_to + path, form.action or path)
             if form.method == "POST" and action in target and not target.endswith("/logga-ut"):
-                kept = [pair for pair in form.form_values() if pair[0] not in fields]
-                values = [*kept, *fields.items()]
+                unchanged_fields = [pair for pair in form.form_values() if pair[0] not in fields]
+                values = [*unchanged_fields, *fields.items()]
                 if not file:
                     return self.ask(target, urlencode(values).encode())
                 upload = ("file", FileStorage(BytesIO(file), "bilaga.bin"))
                 boundary, body = encode_multipart(MultiDict([*values, upload]))
                 headers = {"Content-Type": f'multipart/form-data; boundary="{boundary}"'}
                 return self.ask(target, body, headers)
-        return Answer(max(opened.status, 404), f"no form {action} on {path}")
+        return FormResponse(max(page.status, 404), f"no form {action} on {path}")
 
     def download(self, path: str) -> bytes:
-        with self.opener.open(urljoin(self.address, path), timeout=60) as answer:
-            return answer.read()
+        with self.opener.open(urljoin(self.address, path), timeout=60) as response:
+            return response.read()
 
     def ask(
-        self, address: str, data: bytes | None = None, headers: dict[str, str] | None = None
-    ) -> Answer:
+        self, url: str, data: bytes | None = None, headers: dict[str, str] | None = None
+    ) -> FormResponse:
         """Send a request; raise UnclearError if the connection breaks."""
-        request = Request(urljoin(self.address, address), data, headers or {})
+        request = Request(urljoin(self.address, url), data, headers or {})
         try:
-            with self.opener.open(request, timeout=60) as answer:
-                return Answer(answer.status, answer.read().decode())
+            with self.opener.open(request, timeout=60) as response:
+                return FormResponse(response.status, response.read().decode())
         except HTTPError as error:
-            return Answer(error.code, error.read().decode())
+            return FormResponse(error.code, error.read().decode())
         except OSError as error:  # refused, reset, broken off
             raise UnclearError(str(error)) from error

@@ -16,24 +16,24 @@ def adopt_orphans(*, adopt: bool) -> None:
         raise OSError(ctypes.get_errno(), "prctl")
 
 
-def running(process: int | None = None) -> Iterator[tuple[int, str]]:
+def iter_running(pid: int | None = None) -> Iterator[tuple[int, str]]:
     """Yield (pid, name) for each running descendant of a process, by default this one."""
-    for child in children(process or os.getpid()):
+    for child in list_children(pid or os.getpid()):
         try:
             name, state = Path(f"/proc/{child}/stat").read_text().rpartition(")")[::2]
         except OSError:  # it has ended
             continue
         if not state.startswith(" Z"):
             yield child, name.partition("(")[2]
-        yield from running(child)
+        yield from iter_running(child)
 
 
-def children(process: int) -> list[int]:
+def list_children(pid: int) -> list[int]:
     """Return the pids of the children that a process has started or adopted."""
-    found: list[int] = []
+    child_pids: list[int] = []
     try:
-        for thread in Path(f"/proc/{process}/task").iterdir():
-            found += map(int, (thread / "children").read_text().split())
+        for thread in Path(f"/proc/{pid}/task").iterdir():
+            child_pids += map(int, (thread / "children").read_text().split())
     except OSError:  # it has ended
         pass
-    return found
+    return child_pids

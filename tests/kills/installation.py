@@ -114,7 +114,7 @@ class Installation:
                 os.kill(random.choice(helpers), signal.SIGKILL)
                 return kind
         if kind == "web process":
-            children = descendants.children(self.processes["web"].pid)
+            children = descendants.list_children(self.processes["web"].pid)
             if children:
                 os.kill(random.choice(children), signal.SIGKILL)
                 return kind
@@ -132,8 +132,10 @@ class Installation:
         """Return its processes as soon as the worker runs it; none if that takes too long."""
         deadline = time.monotonic() + LIBREOFFICE_PATIENCE
         while time.monotonic() < deadline:
-            own = descendants.running(self.processes["worker"].pid)
-            if pids := [pid for pid, name in own if name.startswith(("soffice", "oosplash"))]:
+            worker_children = descendants.iter_running(self.processes["worker"].pid)
+            if pids := [
+                pid for pid, name in worker_children if name.startswith(("soffice", "oosplash"))
+            ]:
                 return pids
             time.sleep(0.1)
         return []

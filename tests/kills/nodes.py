@@ -22,10 +22,10 @@ from tests.kills.installation import PATIENCE, Installation
 from tests.support import s3
 
 
-def wait_until(condition: Callable[[], object], what: str) -> None:
+def wait_until(condition: Callable[[], object], description: str) -> None:
     deadline = time.monotonic() + PATIENCE
     while not condition():
-        assert time.monotonic() < deadline, f"waited in vain for {what}"
+        assert time.monotonic() < deadline, f"waited in vain for {description}"
         time.sleep(0.02)
 
 
@@ -85,11 +85,11 @@ class Uploads:
         title = f"uppladdning {next(self._numbers)}"
         content = self.sent[title] = os.urandom(200_000)
         with suppress(UnclearError, HTTPException):
-            answer = browser.send(
+            response = browser.send(
                 "/diarium/1/ny-handling", content=title, counterpart="Norsjö kommun", file=content
             )
-            self.statuses[answer.status] += 1
-            if answer.saved:
+            self.statuses[response.status] += 1
+            if response.saved:
                 self.saved.append(title)
 
     def wait_for_saves(self, number: int) -> None:

@@ -10,7 +10,7 @@ from http.client import HTTPException
 from threading import Event, Thread
 
 from app.devtools.seed_people import PASSWORD
-from tests.kills.browser import Answer, Browser, UnclearError
+from tests.kills.browser import Browser, FormResponse, UnclearError
 
 PATIENCE = 120
 
@@ -33,23 +33,23 @@ class Places:
     frozen: str
 
 
-Task = Callable[[Browser, Places, str], Answer]
+Task = Callable[[Browser, Places, str], FormResponse]
 
 
-def _write(browser: Browser, places: Places, words: str) -> Answer:
+def _write_paragraph(browser: Browser, places: Places, words: str) -> FormResponse:
     page = f"/sammantraden/{places.in_session}/protokoll/skriv?oppen=3"
     return browser.send(page, "skriv/3", background=words)
 
 
-def _open_case(browser: Browser, _places: Places, words: str) -> Answer:
+def _open_case(browser: Browser, _places: Places, words: str) -> FormResponse:
     return browser.send("/diarium/nytt", heading=words)
 
 
-def _register(browser: Browser, _places: Places, words: str) -> Answer:
+def _register_record(browser: Browser, _places: Places, words: str) -> FormResponse:
     return browser.send("/diarium/1/ny-handling", content=words, counterpart="Norsjö kommun")
 
 
-def _decide(browser: Browser, places: Places, words: str) -> Answer:
+def _record_delegated_decision(browser: Browser, places: Places, words: str) -> FormResponse:
     return browser.send(
         "/delegationsbeslut/nytt",
         decided_on=places.in_session,
@@ -60,24 +60,24 @@ def _decide(browser: Browser, places: Places, words: str) -> Answer:
     )
 
 
-def _lock(browser: Browser, places: Places, words: str) -> Answer:
+def _relock_minutes(browser: Browser, places: Places, words: str) -> FormResponse:
     """Unlock the minutes that are to be attested, and lock them again as a new version."""
     meeting = f"/sammantraden/{places.frozen}"
     browser.send(f"{meeting}/justering", "las-upp", **{"las-upp-reason": words})
     return browser.send(f"{meeting}/las")
 
 
-def _ask_for_pdf(browser: Browser, places: Places, _words: str) -> Answer:
+def _ask_for_pdf(browser: Browser, places: Places, _words: str) -> FormResponse:
     browser.send(f"/sammantraden/{places.frozen}/justering", "justering/pdf")
     return browser.send(f"/sammantraden/{places.in_session}/handlingspaket", "handlingspaket")
 
 
 TASKS: dict[str, tuple[str, Task]] = {
-    "text": ("helena", _write),
+    "text": ("helena", _write_paragraph),
     "ärende": ("jonas", _open_case),
-    "handling": ("jonas", _register),
-    "beslut": ("helena", _decide),
-    "lås": ("helena", _lock),
+    "handling": ("jonas", _register_record),
+    "beslut": ("helena", _record_delegated_decision),
+    "lås": ("helena", _relock_minutes),
     "pdf": ("jonas", _ask_for_pdf),
 }
 
@@ -89,7 +89,7 @@ class Office:
         self.works = {name: Work(name) for name in TASKS}
         self._closing = Event()
         self._threads = [
-            Thread(target=self._at_work, args=(address, places, work))
+            Thread(target=self._run_user, args=(address, places, work))
             for work in self.works.values()
         ]
         for thread in self._threads:
@@ -98,8 +98,8 @@ class Office:
     def work_on(self, answers: int, *, then: float) -> None:
         """Wait for this many more responses, then sleep for ``then`` seconds."""
         deadline = time.monotonic() + PATIENCE
-        wanted = self._answered() + answers
-        while self._answered() < wanted:
+        target_count = self._count_responses() + answers
+        while self._count_responses() < target_count:
             if time.monotonic() > deadline:
                 raise TimeoutError(f"the server did not answer {answers} times")
             time.sleep(0.01)
@@ -113,31 +113,31 @@ class Office:
                 raise TimeoutError(f"never saved: {[(work.name, work.answers) for work in idle]}")
             time.sleep(0.05)
 
-    def _answered(self) -> int:
+    def _count_responses(self) -> int:
         return sum(work.answers.total() for work in self.works.values())
 
-    def go_home(self) -> None:
+    def stop(self) -> None:
         """Stop the users after their current requests."""
         self._closing.set()
         for thread in self._threads:
             thread.join()
 
-    def _at_work(self, address: str, places: Places, work: Work) -> None:
-        who, task = TASKS[work.name]
+    def _run_user(self, address: str, places: Places, work: Work) -> None:
+        user_key, task = TASKS[work.name]
         browser = Browser(address)
         logged_in = False
         while not self._closing.is_set():
             try:
                 if not logged_in:
-                    email = f"{who}@klubba.example"
+                    email = f"{user_key}@klubba.example"
                     logged_in = browser.send("/logga-in", email=email, password=PASSWORD).saved
                     continue
                 words = f"{work.name} {len(work.sent) + 1}"
                 work.sent.append(words)
-                answer = task(browser, places, words)
+                response = task(browser, places, words)
             except (UnclearError, HTTPException):
                 self._closing.wait(0.2)
                 continue
-            work.answers[answer.status] += 1
-            if answer.saved:
+            work.answers[response.status] += 1
+            if response.saved:
                 work.saved.append(words)

@@ -36,11 +36,11 @@ def finish_work(installation: Installation, engine: Engine) -> Iterator[str]:
             connection.execute(table.update().values(claimed_until=installation.now()))
     installation.start("worker")
     deadline = time.monotonic() + PATIENCE
-    left = 1
-    while left and time.monotonic() < deadline:
+    unfinished_count = 1
+    while unfinished_count and time.monotonic() < deadline:
         time.sleep(0.2)
         with engine.connect() as connection:
-            left = sum(
+            unfinished_count = sum(
                 connection.scalar(
                     select(func.count()).select_from(table).where(table.c.finished_at.is_(None))
                 )
@@ -48,35 +48,43 @@ def finish_work(installation: Installation, engine: Engine) -> Iterator[str]:
                 for table in leased
             )
     installation.stop("worker")
-    if left:
-        yield f"{left} PDFs were not made within {PATIENCE} s"
+    if unfinished_count:
+        yield f"{unfinished_count} PDFs were not made within {PATIENCE} s"
 
 
-def of_database(installation: Installation, engine: Engine, works: Mapping[str, Work]) -> list[str]:
+def check_database(
+    installation: Installation, engine: Engine, works: Mapping[str, Work]
+) -> list[str]:
     """Compare confirmed saves with what is stored, and verify the audit log."""
     with engine.connect() as connection:
-        found = [
-            *(finding for name in SERIES for finding in _uneven(connection, name)),
-            *(finding for name in STORED for finding in _lost(connection, works[name])),
-            *_last_text(connection, works["text"]),
-            *_failed(connection),
+        findings = [
+            *(finding for name in SERIES for finding in _check_numbering(connection, name)),
+            *(
+                finding
+                for name in STORED
+                for finding in _check_stored_once(connection, works[name])
+            ),
+            *_check_last_text(connection, works["text"]),
+            *_check_failed_jobs(connection),
         ]
-    checked = installation.command("audit", "verify")
+    verification = installation.command("audit", "verify")
     return (
-        [*found, f"audit verify: {checked.stdout}{checked.stderr}"] if checked.returncode else found
+        [*findings, f"audit verify: {verification.stdout}{verification.stderr}"]
+        if verification.returncode
+        else findings
     )
 
 
-def of_machine(installation: Installation, before: set[int]) -> Iterator[str]:
+def check_leftovers(installation: Installation, pids_before: set[int]) -> Iterator[str]:
     """Yield processes and temporary files that nobody took away."""
-    for number, name in descendants.running():
-        if number not in before:
+    for pid, name in descendants.iter_running():
+        if pid not in pids_before:
             yield f"still running: {name}"
     for path in sorted(installation.temporary.iterdir()):
         yield f"left in the temporary folder: {path.name}"
 
 
-def of_backup(installation: Installation, fresh: Installation) -> Iterator[str]:
+def check_backup(installation: Installation, fresh: Installation) -> Iterator[str]:
     """Restore the last complete backup into a fresh installation, and verify it."""
     if not installation.whole_backups:
         yield "no backup was finished"
@@ -86,16 +94,16 @@ def of_backup(installation: Installation, fresh: Installation) -> Iterator[str]:
         yield f"restore: {restored.stdout}{restored.stderr}"
 
 
-def _uneven(connection: Connection, table: str) -> Iterator[str]:
-    given: dict[str, list[int]] = {}
+def _check_numbering(connection: Connection, table: str) -> Iterator[str]:
+    numbers_by_series: dict[str, list[int]] = {}
     for series, number in connection.execute(text(SERIES[table])):
-        given.setdefault(str(series), []).append(number)
-    for series, numbers in given.items():
+        numbers_by_series.setdefault(str(series), []).append(number)
+    for series, numbers in numbers_by_series.items():
         if sorted(numbers) != list(range(1, len(numbers) + 1)):
             yield f"{table} {series}: holes or doubles in {sorted(numbers)}"
 
 
-def _lost(connection: Connection, work: Work) -> Iterator[str]:
+def _check_stored_once(connection: Connection, work: Work) -> Iterator[str]:
     stored = Counter(connection.scalars(text(STORED[work.name])))
     for words in work.sent:
         least = int(words in work.saved)
@@ -103,7 +111,7 @@ def _lost(connection: Connection, work: Work) -> Iterator[str]:
             yield f"{words}: said to be saved {least} time, stored {stored[words]} times"
 
 
-def _last_text(connection: Connection, work: Work) -> Iterator[str]:
+def _check_last_text(connection: Connection, work: Work) -> Iterator[str]:
     """Check that the stored text is the last confirmed one or a later unconfirmed one."""
     if not work.saved:
         return  # nothing was said to be there
@@ -113,7 +121,7 @@ def _last_text(connection: Connection, work: Work) -> Iterator[str]:
         yield f"the text after {work.sent[last]} is gone"
 
 
-def _failed(connection: Connection) -> Iterator[str]:
+def _check_failed_jobs(connection: Connection) -> Iterator[str]:
     for table in ("pdf_export", "packet"):
         query = f"SELECT failed_because FROM {table} WHERE state = 'failed'"
         for reason in connection.scalars(text(query)):

@@ -89,8 +89,8 @@ def rewrite(copy: Path, old: str, new: str) -> None:
 
 def run(copy: Path, *arguments: str) -> None:
     command = [sys.executable, *arguments]
-    done = subprocess.run(command, cwd=copy, check=False, capture_output=True, text=True)
-    assert done.returncode == 0, done.stderr
+    process = subprocess.run(command, cwd=copy, check=False, capture_output=True, text=True)
+    assert process.returncode == 0, process.stderr
 
 
 @pytest.fixture(scope="module")
@@ -137,8 +137,10 @@ def filled(request: pytest.FixtureRequest, stored: Path, tmp_path: Path) -> Iter
 
 def columns_of(engine: Engine) -> dict[str, list[str]]:
     """List the columns of every table, but for those that the change fills and renames."""
-    found = inspect(engine).get_multi_columns()
-    columns = {table: [column["name"] for column in found[None, table]] for _, table in found}
+    reflected = inspect(engine).get_multi_columns()
+    columns = {
+        table: [column["name"] for column in reflected[None, table]] for _, table in reflected
+    }
     columns["attendance_change"].remove("clock")
     columns["paragraph"].remove("case_id")
     del columns["alembic_version"]
@@ -147,11 +149,13 @@ def columns_of(engine: Engine) -> dict[str, list[str]]:
 
 def rows(engine: Engine, columns: dict[str, list[str]]) -> dict[str, list[str]]:
     """Return every row of these columns."""
-    asked = {t: ", ".join(f'"{name}"' for name in names) for t, names in columns.items()}
+    column_sql_by_table = {
+        table: ", ".join(f'"{name}"' for name in names) for table, names in columns.items()
+    }
     with engine.connect() as connection:
         return {
             table: sorted(map(repr, connection.execute(text(f"SELECT {names} FROM {table}"))))
-            for table, names in asked.items()
+            for table, names in column_sql_by_table.items()
         }
 
 
@@ -176,14 +180,14 @@ schema.load_metadata(PACKAGES).create_all(db.make_engine(sys.argv[1]))
 
 def schema_of_models(copy: Path, engine: Engine, tmp_path: Path) -> list[str]:
     """Return the schema that the copy's changed models make on the same kind of database."""
-    address = f"sqlite:///{tmp_path}/models.sqlite3"
+    url = f"sqlite:///{tmp_path}/models.sqlite3"
     if engine.dialect.name == "postgresql":
-        address = create_postgresql("models")
-    run(copy, "-c", MAKE, address)
-    made = make_engine(address)
-    found = schema_of(made)
-    made.dispose()
-    return found
+        url = create_postgresql("models")
+    run(copy, "-c", MAKE, url)
+    models_engine = make_engine(url)
+    models_schema = schema_of(models_engine)
+    models_engine.dispose()
+    return models_schema
 
 
 def test_a_generated_migration_keeps_rows_triggers_and_children(
@@ -248,7 +252,7 @@ def test_every_table_with_rows_can_be_rebuilt(filled: Engine, tmp_path: Path):
         Column("count", Integer, nullable=False),
     ],
 )
-def test_a_new_column_that_no_value_suits_is_refused(column: Column[Any]):
+def test_new_column_without_a_usable_default_is_refused(column: Column[Any]):
     models = MetaData()
     Table("letter", models, column, CheckConstraint("count > 0", name="some"))
     added = ops.ModifyTableOps("letter", [ops.AddColumnOp("letter", column)])
@@ -258,7 +262,7 @@ def test_a_new_column_that_no_value_suits_is_refused(column: Column[Any]):
         add_backfill_steps(script, models)
 
 
-def test_what_is_lost_and_what_may_stop_an_upgrade_is_told():
+def test_risks_list_data_loss_and_new_unique_constraints():
     name = Column("name", Text)
     letter = [
         ops.AddColumnOp("letter", Column("title", Text)),

@@ -38,9 +38,9 @@ def empty(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[str]:
 @pytest.fixture
 def engine(empty: str) -> Iterator[Engine]:
     """An engine on the empty database."""
-    made = make_engine(empty)
-    yield made
-    made.dispose()
+    empty_engine = make_engine(empty)
+    yield empty_engine
+    empty_engine.dispose()
 
 
 def schema_of(engine: Engine) -> list[str]:
@@ -76,15 +76,15 @@ def test_migrating_gives_the_models_schema_also_twice_and_leaves_nothing_on_the_
 
 def test_the_comparison_sees_a_changed_check_and_a_missing_trigger(empty: str, engine: Engine):
     schema.load_metadata(PACKAGES).create_all(engine)
-    whole = schema_of(engine)
+    full_schema = schema_of(engine)
     on_table = " ON audit_entry" if engine.dialect.name == "postgresql" else ""
 
     with engine.begin() as connection:
         connection.execute(text(f"DROP TRIGGER audit_entry_no_delete{on_table}"))
 
-    assert set(whole) - set(schema_of(engine)) != set()
+    assert set(full_schema) - set(schema_of(engine)) != set()
     with engine.connect() as connection:
-        assert [line for line in whole if "CHECK" in line and "ends_after_start" in line]
+        assert [line for line in full_schema if "CHECK" in line and "ends_after_start" in line]
 
 
 def other_heads(migrations: Path) -> list[str]:
@@ -121,15 +121,15 @@ def test_a_migration_that_is_not_pinned_and_one_beside_another_are_refused(copie
     assert other_heads(copied) == [head, "901", "902"]
 
 
-def test_the_released_first_migration_stands():
+def test_released_first_migration_is_unchanged():
     first = (ROOT / "migrations/versions/001_the_first_schema.py").read_bytes()
 
     assert hashlib.sha256(first).hexdigest() == FIRST
-    done = subprocess.run(
+    process = subprocess.run(
         ["make", "first-migration"], cwd=ROOT, check=False, capture_output=True, text=True
     )
-    assert done.returncode != 0
-    assert "001 is released" in done.stderr
+    assert process.returncode != 0
+    assert "001 is released" in process.stderr
 
 
 def test_migrations_are_numbered_without_gaps():

@@ -38,7 +38,7 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import Severity
 from app.meetings.minutes.services import freezing
 from app.meetings.minutes.services.session import open_meeting
-from tests.conftest import prepare, settings_for
+from tests.conftest import build_settings, prepare_app
 from tests.support import people, releases
 from tests.support.html_client import HtmlClient, Page, form_values
 from tests.support.installations import empty_app, run
@@ -67,10 +67,10 @@ def list_links(page: Page, prefix: str) -> list[str]:
 
 
 def submit(client: HtmlClient, path: str, action: str | None = None, **values: Any) -> None:
-    answer = client.post(
+    response = client.post(
         action or path, data=client.get(path, follow_redirects=True).form(action) | values
     )
-    assert answer.status_code in {302, 303}, answer.words
+    assert response.status_code in {302, 303}, response.words
 
 
 class Installation:
@@ -92,9 +92,9 @@ class Installation:
             return [tuple(row) for row in session.execute(text(statement))]
 
     def audit(self) -> list[dict[str, Any]]:
-        answer = run(self.app, "audit", "decisions", "--json")
-        findings = json.loads(answer.stdout)["findings"]
-        assert answer.exit_code == bool(findings)
+        cli_result = run(self.app, "audit", "decisions", "--json")
+        findings = json.loads(cli_result.stdout)["findings"]
+        assert cli_result.exit_code == bool(findings)
         return findings
 
     def list_tasks(self) -> list[str]:
@@ -103,7 +103,9 @@ class Installation:
     def assert_found(self, *expected: tuple[str, str, str]) -> list[str]:
         """Check (§, invariant, kind) of every finding, and return the tasks: one for each §."""
         findings, tasks = self.audit(), self.list_tasks()
-        assert [(f["paragraph"], f["invariant"], f["kind"]) for f in findings] == list(expected)
+        assert [
+            (finding["paragraph"], finding["invariant"], finding["kind"]) for finding in findings
+        ] == list(expected)
         assert sorted(tasks) == sorted(list_links(self.office.get(FINDINGS), f"{FINDINGS}/"))
         assert len(tasks) == len({finding["paragraph"] for finding in findings})
         return list_links(self.office.get(FINDINGS), f"{FINDINGS}/")
@@ -133,8 +135,8 @@ class Installation:
             "papper-file": (io.BytesIO(scan.getvalue()), "underskrifter.png"),
             "papper-checked": "y",
         }
-        answer = self.office.post(form.get("action") or path, data=form_values(form) | values)
-        assert answer.status_code in {302, 303}, answer.words
+        response = self.office.post(form.get("action") or path, data=form_values(form) | values)
+        assert response.status_code in {302, 303}, response.words
         assert self.query("SELECT state FROM meeting WHERE id = 12") == [("attested",)]
 
     def close_meeting(self) -> None:
@@ -144,7 +146,11 @@ class Installation:
         """Return (place, code) for what keeps the minutes from being locked."""
         with self.app.app_context(), db.new_session(read_only=True) as session:
             problems = freezing.list_freezing_problems(session, minutes.load_minutes(session, 12))
-        return {(each.position, each.code) for each in problems if each.weight is Severity.ERROR}
+        return {
+            (problem.position, problem.code)
+            for problem in problems
+            if problem.weight is Severity.ERROR
+        }
 
 
 @pytest.fixture(scope="module")
@@ -160,8 +166,8 @@ def open_upgraded(stored: Path, name: str, home: Path, now: datetime) -> Iterato
         connection.executescript((stored / f"{name}.sql").read_text("utf-8"))
         signed = connection.execute(SIGNED).fetchall()
     shutil.copytree(stored / "files", home / "files")
-    app = create_app(settings_for(f"sqlite:///{database}", home))
-    prepare(app)
+    app = create_app(build_settings(f"sqlite:///{database}", home))
+    prepare_app(app)
     try:
         with clock.frozen_at(now):
             assert run(app, "db", "upgrade").exit_code == 0
@@ -171,8 +177,8 @@ def open_upgraded(stored: Path, name: str, home: Path, now: datetime) -> Iterato
     finally:
         app.extensions["engine"].dispose()
     for file in (stored / "files").glob("*/*"):
-        kept = storage.path_for(home / "files", file.name)
-        assert hashlib.sha256(kept.read_bytes()).hexdigest() == file.name
+        stored_file = storage.path_for(home / "files", file.name)
+        assert hashlib.sha256(stored_file.read_bytes()).hexdigest() == file.name
 
 
 @pytest.fixture
@@ -201,7 +207,7 @@ def test_a_lower_amount_in_an_added_clause_cuts_the_grant(upgrade):
 
 
 @pytest.mark.parametrize(
-    ("name", "found", "verdict", "terms", "grant"),
+    ("name", "expected_findings", "verdict", "terms", "grant"),
     [
         pytest.param(
             "rejection_won",
@@ -274,9 +280,11 @@ def test_a_lower_amount_in_an_added_clause_cuts_the_grant(upgrade):
         ),
     ],
 )
-def test_a_wrong_decision_gets_a_new_ruling(upgrade, name, found, verdict, terms, grant):
+def test_a_wrong_decision_gets_a_new_ruling(
+    upgrade, name, expected_findings, verdict, terms, grant
+):
     site = upgrade(name)
-    tasks = site.assert_found(*found)
+    tasks = site.assert_found(*expected_findings)
     assert site.query(GRANT) != [grant]
 
     site.rule(tasks[-1], verdict, **terms)
@@ -290,14 +298,14 @@ def test_a_wrong_decision_gets_a_new_ruling(upgrade, name, found, verdict, terms
 def test_a_budget_gets_the_frame_that_the_board_added(upgrade):
     """An addition that lowers the frame to 900 000 kr was carried; the old frame was adopted."""
     site = upgrade("budget_addition")
-    found = (("§ 8", "I1", "other_wording"), ("§ 8", "I4", "deliberation"))
-    (task,) = site.assert_found(*found)
+    expected_findings = (("§ 8", "I1", "other_wording"), ("§ 8", "I4", "deliberation"))
+    (task,) = site.assert_found(*expected_findings)
 
     site.office.post("/budget/2027")
     cells = site.office.get("/budget/2027/2/andra").form()
     cell = next(name for name, value in cells.items() if value.split() == ["850", "000"])
     submit(site.office, "/budget/2027/2/andra", **{cell: "300 000"})
-    site.assert_found(*found)  # though the adopted version is no longer the latest
+    site.assert_found(*expected_findings)  # though the adopted version is no longer the latest
     site.rule(task, "adopt")
 
     assert site.query(FRAME) == [(900_000,)]
@@ -315,7 +323,7 @@ def test_a_budget_that_the_board_did_not_adopt_becomes_a_draft(upgrade):
     site.assert_settled()
 
 
-def test_a_note_closes_a_finding_for_good(upgrade):
+def test_note_closes_a_finding_permanently(upgrade):
     """A changed amount dropped an assignment's att-sats, and signing deleted the assignment."""
     site = upgrade("assignment_lost")
     (task,) = site.assert_found(("§ 5", "I7", "assignment"))
@@ -459,7 +467,7 @@ def test_an_application_on_an_open_agenda_keeps_its_proposal(release_2: Path, tm
     """In release 2's own demonstration the summons for 2027-01-05 has been sent."""
     with empty_app("sqlite", tmp_path) as app, clock.frozen_at(AT_THE_MEETING):
         assert run(app, "restore", release_2 / "backup-sqlite").exit_code == 0
-        prepare(app)
+        prepare_app(app)
         site = Installation(app)
         with app.app_context(), db.new_transaction() as session:
             meeting = agenda_queries.get_meeting(session, 12)

@@ -40,7 +40,7 @@ def test_records_and_files_of_a_release_are_erased(release: Path, kind: str, tmp
             places = {"audit_entry.sentence", "file_version.data", "word files"}
             assert places <= traces.find_traces(*FILENAMES, *PHRASES)
             with db.new_transaction() as session:
-                own = {
+                service_args = {
                     "actor": people.actor_of(session, session.get_one(User, 1)),
                     "ground": GROUND,
                 }
@@ -49,9 +49,9 @@ def test_records_and_files_of_a_release_are_erased(release: Path, kind: str, tmp
                 )
                 while link := session.scalar(links):
                     file = {"record_id": link.record_id, "file_version_id": link.file_version_id}
-                    services.erase_file(session, **file, **own)
+                    services.erase_file(session, **file, **service_args)
                 for record in session.scalars(select(Record).filter_by(content=RECORD)).all():
-                    services.erase_record(session, record_id=record.id, **own)
+                    services.erase_record(session, record_id=record.id, **service_args)
             traces.assert_erased(*FILENAMES, *PHRASES)
         verified = run(app, "audit", "verify")
         assert verified.exit_code == 0, verified.output

@@ -42,9 +42,9 @@ APPLICATION = {
 def written(name: str, release: Path = releases.ALL[0]) -> bytes:
     """Return a file as a release wrote it, the first one unless another is named."""
     with tarfile.open(release) as packed:
-        found = packed.extractfile(f"./{name}")
-        assert found is not None
-        return found.read()
+        member = packed.extractfile(f"./{name}")
+        assert member is not None
+        return member.read()
 
 
 @pytest.fixture
@@ -54,10 +54,12 @@ def session(db_session, clock):
     members, bodies = set(), {"Styrelsen"}
     for name in ("meeting-2016-11-18.json", "application.json"):
         document = json.loads(written(name))
-        members |= {one["member_organisation"] for one in document.get("attendance", ())}
+        members |= {
+            attendance["member_organisation"] for attendance in document.get("attendance", ())
+        }
         for group in document.get("preparations", ()):
             bodies |= {group["body"], group["meeting"]["body"]}
-            members |= {one["member_organisation"] for one in group["opinions"]}
+            members |= {opinion["member_organisation"] for opinion in group["opinions"]}
     db_session.add_all(Body(name=name, kind="board") for name in sorted(bodies))
     db_session.add_all(
         MemberOrganisation(name=name, party_type="municipality", position=place)
@@ -95,68 +97,78 @@ def board(session) -> int:
 def test_an_application_of_release_1_is_stored_and_written_as_it_was(session):
     content = written("application.json")
 
-    made = applications.import_application(session, actor=None, content=content)
+    application = applications.import_application(session, actor=None, content=content)
     session.commit()
 
     assert counted(session, APPLICATION) == APPLICATION
-    assert applications.export_application(session, made.case.number) == content
+    assert applications.export_application(session, application.case.number) == content
 
 
-def test_a_file_that_tells_no_version_is_of_the_first(session):
+def test_file_without_a_version_is_read_as_version_1(session):
     document = json.loads(written("application.json"))
     del document["version"]
 
-    made = applications.import_application(
+    application = applications.import_application(
         session, actor=None, content=json.dumps(document).encode()
     )
 
-    assert json.loads(applications.export_application(session, made.case.number))["version"] == 1
+    assert (
+        json.loads(applications.export_application(session, application.case.number))["version"]
+        == 1
+    )
 
 
-def keys(whole: Json, one: Json, place: str = "$") -> Iterator[tuple[str, bool]]:
+def keys(root_schema: Json, subschema: Json, place: str = "$") -> Iterator[tuple[str, bool]]:
     """Yield (path, is required) for every key that a JSON schema describes."""
-    if "$ref" in one:
-        yield from keys(whole, whole["$defs"][one["$ref"].rpartition("/")[2]], place)
-    for among in one.get("anyOf", ()):
-        yield from keys(whole, among, place)
-    if "items" in one:
-        yield from keys(whole, one["items"], f"{place}[]")
-    for key, inner in one.get("properties", {}).items():
-        yield f"{place}.{key}", key in one.get("required", ())
-        yield from keys(whole, inner, f"{place}.{key}")
+    if "$ref" in subschema:
+        yield from keys(
+            root_schema, root_schema["$defs"][subschema["$ref"].rpartition("/")[2]], place
+        )
+    for alternative in subschema.get("anyOf", ()):
+        yield from keys(root_schema, alternative, place)
+    if "items" in subschema:
+        yield from keys(root_schema, subschema["items"], f"{place}[]")
+    for key, inner in subschema.get("properties", {}).items():
+        yield f"{place}.{key}", key in subschema.get("required", ())
+        yield from keys(root_schema, inner, f"{place}.{key}")
 
 
-def newest(then: Json) -> int:
+def newest(release_schema: Json) -> int:
     """Return the newest version of the file that a schema describes."""
-    return max(then["properties"]["version"].get("enum", [1]))
+    return max(release_schema["properties"]["version"].get("enum", [1]))
 
 
-def advice(form: Format, then: Json, following: int) -> Iterator[str]:
+def advice(form: Format, release_schema: Json, following: int) -> Iterator[str]:
     """Yield a fix for each incompatibility between a release's file format and today's."""
-    now, before = dict(keys(build_schema(form), build_schema(form))), dict(keys(then, then))
+    current_keys, release_keys = (
+        dict(keys(build_schema(form), build_schema(form))),
+        dict(keys(release_schema, release_schema)),
+    )
     later = {
         key
         for name, since in form.later.items()
         for column in [name.rpartition(".")[2]]
         for key in (column, column.removesuffix("_id"), form.names.get(column, column))
-        if since > newest(then)
+        if since > newest(release_schema)
     }
-    for place in sorted(before.keys() - now.keys()):
+    for place in sorted(release_keys.keys() - current_keys.keys()):
         yield f"{place} stands in older files: keep it; `names` has it for a renamed column"
-    for place, needed in now.items():
+    for place, needed in current_keys.items():
         above, _, key = place.rpartition(".")
-        if above.removesuffix("[]") not in {"$", *before}:
+        if above.removesuffix("[]") not in {"$", *release_keys}:
             continue  # what is new above it has been told
-        if needed and not before.get(place):
+        if needed and not release_keys.get(place):
             yield f"{place} is not in older files: give the column a default or let it be empty"
-        if place not in before and key not in later:
+        if place not in release_keys and key not in later:
             yield f"{place} is refused by that release: put it in `later`, as {following}"
 
 
 @pytest.mark.parametrize("release", releases.ALL, ids=lambda path: path.name.partition(".")[0])
 @pytest.mark.parametrize("form", [MEETING_FILE, APPLICATION_FILE], ids=lambda form: form.key)
-def test_files_go_between_every_release_and_today(app, release, form):
-    schemas = {one: json.loads(written(f"{form.key}.schema.json", one)) for one in releases.ALL}
+def test_file_formats_are_compatible_with_every_release(app, release, form):
+    schemas = {
+        archive: json.loads(written(f"{form.key}.schema.json", archive)) for archive in releases.ALL
+    }
     following = max(map(newest, schemas.values())) + 1
 
     assert "\n".join(advice(form, schemas[release], following)) == ""

@@ -28,7 +28,7 @@ from app.finance.statements import queries as statements
 from app.funding.ledger.domain import Measure
 from app.kernel.core import clock
 from app.kernel.database import db
-from tests.conftest import prepare, settings_for
+from tests.conftest import build_settings, prepare_app
 from tests.support.installations import run
 
 pytestmark = pytest.mark.slow
@@ -47,12 +47,12 @@ def read_thousands(app, *arguments):
     }
 
 
-def test_rows_that_met_by_name_point_at_one_activity(tmp_path):
+def test_rows_matched_by_name_are_migrated_to_one_activity(tmp_path):
     database = tmp_path / "klubba.sqlite3"
     with closing(sqlite3.connect(database)) as connection:
         connection.executescript(lzma.decompress(DUMP.read_bytes()).decode())
-    app = create_app(settings_for(f"sqlite:///{database}", tmp_path))
-    prepare(app)
+    app = create_app(build_settings(f"sqlite:///{database}", tmp_path))
+    prepare_app(app)
     with clock.frozen_at(datetime(2027, 3, 1, 9, tzinfo=UTC)):
         assert run(app, "db", "upgrade").exit_code == 0
         years = {year: read_thousands(app, str(year)) for year in (2016, 2026, 2027)}

@@ -28,7 +28,7 @@ def checkout(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def test_what_users_must_know_is_told_first_and_the_version_set(checkout: Path):
+def test_gather_prepends_changelog_entries_and_sets_the_version(checkout: Path):
     release.gather(checkout, "99.0.0", date(2017, 2, 15))
 
     assert (checkout / "CHANGELOG.md").read_text("utf-8") == (
@@ -36,9 +36,9 @@ def test_what_users_must_know_is_told_first_and_the_version_set(checkout: Path):
         "## Not a release\n\nÄndra **b**.\n\n## 0.9.0\n\nOld.\n"
     )
     assert list((checkout / "changelog.d").iterdir()) == []
-    was = (ROOT / "app/__init__.py").read_text("utf-8")
-    now = (checkout / "app/__init__.py").read_text("utf-8")
-    changed = set(now.splitlines()) - set(was.splitlines())
+    old_source = (ROOT / "app/__init__.py").read_text("utf-8")
+    new_source = (checkout / "app/__init__.py").read_text("utf-8")
+    changed = set(new_source.splitlines()) - set(old_source.splitlines())
     assert changed == {'__version__ = "99.0.0"'}
 
     release.gather(checkout, "99.0.1", date(2017, 2, 16))
@@ -49,17 +49,17 @@ def test_what_users_must_know_is_told_first_and_the_version_set(checkout: Path):
 
 @pytest.mark.parametrize("version", ["", "0.9.1", "0.9.0", "1.0", "v1.0.0", "1.0.0 "])
 def test_a_version_that_is_not_after_the_last_is_refused(version: str):
-    said = release.refusal(version, "0.9.1", "")
+    message = release.refusal(version, "0.9.1", "")
 
-    assert said == "Say a version after 0.9.1: make release version=0.10.0"
+    assert message == "Say a version after 0.9.1: make release version=0.10.0"
 
 
 def test_only_a_clean_checkout_is_released():
-    assert (release.refusal("0.10.0", "0.9.0", "") == "") == postgres.available()
+    assert (release.refusal("0.10.0", "0.9.0", "") == "") == postgres.is_available()
     assert release.refusal("0.10.0", "0.9.0", " M README.md\n").endswith(":\n M README.md\n")
 
 
-def test_releases_are_numbered_as_numbers_and_name_nobody(tmp_path: Path):
+def test_release_archives_sort_numerically_and_have_no_owner(tmp_path: Path):
     (tmp_path / "stored").mkdir()
     (tmp_path / "stored/meeting.json").write_text("{}", "utf-8")
     for number in (2, 9, 10):

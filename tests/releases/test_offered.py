@@ -25,7 +25,7 @@ from app.documents.files.services import TEMPLATES
 from app.documents.kinds import KINDS
 from app.documents.word import validate_template
 from app.kernel.http.authz import PUBLIC, requires
-from tests.conftest import settings_for
+from tests.conftest import build_settings
 
 RELEASES = sorted(offered.RELEASES.glob("*.offered.json"))
 
@@ -100,7 +100,7 @@ FILLED = {
 @pytest.fixture(scope="module")
 def program(tmp_path_factory):
     """The program as a server runs it."""
-    return create_app(settings_for("sqlite://", tmp_path_factory.mktemp("program")))
+    return create_app(build_settings("sqlite://", tmp_path_factory.mktemp("program")))
 
 
 @pytest.fixture(params=[*RELEASES, Path("next")], ids=lambda path: path.name.partition(".")[0])
@@ -111,12 +111,12 @@ def release(request, program):
     return json.loads(json.dumps(offered.describe_public_interface(program)))
 
 
-def test_every_released_address_still_leads_somewhere(release, program):
-    known = program.url_map.bind("klubba.example")
+def test_every_released_url_still_resolves(release, program):
+    adapter = program.url_map.bind("klubba.example")
 
     def unanswered(path, method, values):
         try:
-            rule, _ = known.match(path, method=method, return_rule=True)
+            rule, _ = adapter.match(path, method=method, return_rule=True)
         except RequestRedirect as error:
             moved = error.new_url.removeprefix("http://klubba.example")
             return unanswered(moved, method, None)
@@ -125,20 +125,20 @@ def test_every_released_address_still_leads_somewhere(release, program):
         # A page that is gone must not be taken for another that has a name in that place.
         return values is not None and rule.rule.count("<") != values and f"{path} is {rule.rule}"
 
-    lost = [
+    problems = [
         unanswered(path, method, address.count("<"))
-        for address, found in release["addresses"].items()
-        for path in found["examples"]
-        for method in found["methods"]
+        for address, route in release["addresses"].items()
+        for path in route["examples"]
+        for method in route["methods"]
     ]
-    assert [answer for answer in lost if answer] == []
-    assert len(lost) > 300
+    assert [problem for problem in problems if problem] == []
+    assert len(problems) > 300
     assert unanswered("/finns-inte", "GET", 0) == "GET /finns-inte: NotFound"
 
 
 @pytest.mark.parametrize("method", ["GET", "POST"])
-def test_an_address_renamed_as_the_documents_say_leads_on_whole(tmp_path, method):
-    app = create_app(settings_for("sqlite://", tmp_path))
+def test_alias_url_redirects_with_method_and_query_string(tmp_path, method):
+    app = create_app(build_settings("sqlite://", tmp_path))
     views = Blueprint("letters_of_old", __name__)
 
     @views.route("/gammal/<int:number>", methods=["GET", "POST"], alias=True)
@@ -149,41 +149,43 @@ def test_an_address_renamed_as_the_documents_say_leads_on_whole(tmp_path, method
 
     app.register_blueprint(views)
 
-    answer = app.test_client().open("/gammal/7?sida=2", method=method)
+    response = app.test_client().open("/gammal/7?sida=2", method=method)
 
-    assert (answer.status_code, answer.location) == (308, "http://localhost/ny/7?sida=2")
+    assert (response.status_code, response.location) == (308, "http://localhost/ny/7?sida=2")
 
 
 def test_every_released_command_still_takes_its_flags_and_arguments(release, program):
-    def found(name):
+    def get_command(name):
         command = program.cli
         for word in name.split():
             command = command.commands[word]
         return command
 
-    for name, was in release["commands"].items():
+    for name, released in release["commands"].items():
         options = {
             opt: option.is_flag
-            for option in found(name).params
+            for option in get_command(name).params
             if isinstance(option, click.Option)
             for opt in option.opts + option.secondary_opts
         }
-        arguments = [p for p in found(name).params if isinstance(p, click.Argument)]
-        demanded = [p.name for p in found(name).params if p.required and p not in arguments]
+        arguments = [p for p in get_command(name).params if isinstance(p, click.Argument)]
+        demanded = [p.name for p in get_command(name).params if p.required and p not in arguments]
 
-        assert {o: f for o, f in options.items() if o in was["options"]} == was["options"], name
-        assert len(arguments) >= len(was["arguments"]), name
-        assert not any(p.required for p in arguments[len(was["arguments"]) :]), name
-        assert set(demanded) <= {o.lstrip("-") for o in was["options"]} | {"day"}, name
+        assert {o: f for o, f in options.items() if o in released["options"]} == released[
+            "options"
+        ], name
+        assert len(arguments) >= len(released["arguments"]), name
+        assert not any(p.required for p in arguments[len(released["arguments"]) :]), name
+        assert set(demanded) <= {o.lstrip("-") for o in released["options"]} | {"day"}, name
 
 
-def test_every_released_make_target_still_answers(release):
+def test_every_released_make_target_still_works(release):
     for target in release["make"]:
-        variable, seen = FILLED.get(target, ("unused=1", ""))
-        asked = ["make", "-n", target, variable]
-        done = subprocess.run(asked, cwd=ROOT, capture_output=True, text=True, check=False)
-        assert done.returncode == 0, done.stderr
-        assert seen in done.stdout, target
+        variable, expected_output = FILLED.get(target, ("unused=1", ""))
+        command = ["make", "-n", target, variable]
+        process = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+        assert process.returncode == 0, process.stderr
+        assert expected_output in process.stdout, target
 
 
 def test_every_released_variable_still_means_the_same(release, monkeypatch):
@@ -199,7 +201,7 @@ def test_every_released_variable_still_means_the_same(release, monkeypatch):
 
 
 @pytest.mark.parametrize("written", ["två", "0", "-1"])
-def test_the_server_says_what_is_no_number_of_processes(written, monkeypatch):
+def test_server_rejects_an_invalid_worker_count(written, monkeypatch):
     monkeypatch.setenv("WEB_WORKERS", written)
     with pytest.raises(SystemExit, match=f"WEB_WORKERS={written} är inget antal"):
         runpy.run_path(str(ROOT / "gunicorn.conf.py"))
@@ -215,34 +217,34 @@ def test_every_secret_is_still_read_from_a_file(name, tmp_path):
 
 
 def test_every_released_template_field_is_still_there(release):
-    for name, was in release["templates"].items():
+    for name, released in release["templates"].items():
         fields = {
             path: type(entry).__name__ for path, entry in KINDS[name].vocabulary.paths.items()
         }
-        assert {path: fields.get(path) for path in was["fields"]} == was["fields"], name
-        assert KINDS[name].template == PurePosixPath(was["template"])
-        assert (TEMPLATES / was["template"]).exists()
+        assert {path: fields.get(path) for path in released["fields"]} == released["fields"], name
+        assert KINDS[name].template == PurePosixPath(released["template"])
+        assert (TEMPLATES / released["template"]).exists()
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("archive", sorted(offered.RELEASES.glob("*.templates.zip")), ids=str)
-def test_a_template_that_an_office_restyled_in_a_release_still_serves(archive):
-    with zipfile.ZipFile(io.BytesIO(archive.read_bytes())) as kept:
+def test_templates_of_earlier_releases_are_still_valid(archive):
+    with zipfile.ZipFile(io.BytesIO(archive.read_bytes())) as templates_zip:
         for kind in KINDS.values():
-            if str(kind.template) not in kept.namelist():
+            if str(kind.template) not in templates_zip.namelist():
                 continue
             faults = validate_template(
-                kept.read(str(kind.template)),
+                templates_zip.read(str(kind.template)),
                 kind.vocabulary,
                 required=kind.required,
                 styles=kind.styles,
                 signed_footer=kind.signed_footer,
-                sample=json.loads(kept.read(str(kind.sample))),
+                sample=json.loads(templates_zip.read(str(kind.sample))),
             )
             assert faults == [], kind.template
 
 
-def test_every_released_name_in_python_is_still_called_alike(release):
+def test_every_released_python_function_keeps_its_signature(release):
     assert release["python"]["wsgi"] == ["app"]
     assert "app = create_app()" in (ROOT / "wsgi.py").read_text()
     for path, names in release["python"].items():

@@ -64,11 +64,13 @@ def restored(
     with empty_app(kind, tmp_path) as app:
         app.testing = True  # or the notice board is asked for at its public address
         app.jinja_env.bytecode_cache = FileSystemBytecodeCache(os.environ[postgres.RUN_DIRECTORY])
-        done = run(app, "restore", copy, "--verify")
+        cli_result = run(app, "restore", copy, "--verify")
         # A release's SECRET_KEY is not kept, so its authenticator apps are the one thing lost.
-        marked = re.findall(r"^(STOPP|VARNING|FEL) +(\w+)", done.output, re.MULTILINE)
-        assert (done.exit_code, marked) == (0, [("STOPP", "Kodappar")]), done.output
-        assert done.output.strip().endswith("Allt annat är som det lämnades.")  # also the seal
+        marked = re.findall(r"^(STOPP|VARNING|FEL) +(\w+)", cli_result.output, re.MULTILINE)
+        assert (cli_result.exit_code, marked) == (0, [("STOPP", "Kodappar")]), cli_result.output
+        assert cli_result.output.strip().endswith(
+            "Allt annat är som det lämnades."
+        )  # also the seal
         manifest = backup.read_manifest(copy)
         with clock.frozen_at(datetime.fromisoformat(manifest.taken_at)):
             yield app, manifest
@@ -136,25 +138,30 @@ def assert_paragraphs_have_their_records(session: Session) -> None:
     """Migration 046 links by file and order; the record's own words must name the same §."""
     records = session.scalars(select(Record).where(Record.content.startswith("Beslut §"))).all()
     signed = [
-        each
+        signed_paragraph
         for case_id in {record.case_id for record in records}
-        for each in list_signed(session, case_id)
+        for signed_paragraph in list_signed(session, case_id)
     ]
     assert len(signed) >= 10
     assert {record.id: record.content for record in records} == {
-        each.record_id: f"Beslut {each.paragraph_label}, {each.body_name} {each.meeting_on:%F}"
-        for each in signed
+        signed_paragraph.record_id: (
+            f"Beslut {signed_paragraph.paragraph_label}, "
+            f"{signed_paragraph.body_name} {signed_paragraph.meeting_on:%F}"
+        )
+        for signed_paragraph in signed
     }
 
 
-def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest], unpacked: Path):
+def test_backup_of_every_release_restores_completely(
+    restored: tuple[Flask, backup.Manifest], unpacked: Path
+):
     app, manifest = restored
     with app.app_context(), db.engine().connect() as connection:
-        found = backup_database.count_rows(connection)
+        row_counts = backup_database.count_rows(connection)
         assert schema.current_revision(connection) == schema.head_revision()
     assert manifest.seal
     assert len(manifest.files) > 100
-    assert {table: found.get(table) for table in manifest.rows} == manifest.rows
+    assert {table: row_counts.get(table) for table in manifest.rows} == manifest.rows
     with app.app_context(), db.new_session(read_only=True) as session:
         if manifest.schema:  # release 1 recorded none
             assert_payments_and_reports_are_kept(session, unpacked)
@@ -166,34 +173,40 @@ def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest], unpacked:
     assert (audited.exit_code, audited.output) == (0, "")
 
     if app.extensions["engine"].dialect.name == "sqlite":  # pages are the same on both
-        answers = opened(app)
-        assert [path for path, answer in answers.items() if answer.status_code >= 500] == []
-        whole = [answer for answer in answers.values() if answer.status_code == 200]
-        assert len(whole) > len(answers) / 2  # the others are of another state, or taken down
-        documents = [answer for answer in whole if answer.mimetype == WORD]
+        responses = opened(app)
+        assert [path for path, response in responses.items() if response.status_code >= 500] == []
+        ok_responses = [response for response in responses.values() if response.status_code == 200]
+        assert (
+            len(ok_responses) > len(responses) / 2
+        )  # the others are of another state, or taken down
+        documents = [response for response in ok_responses if response.mimetype == WORD]
         assert len(documents) > 50
         assert all(
-            Document(io.BytesIO(answer.data)).element.body is not None for answer in documents
+            Document(io.BytesIO(response.data)).element.body is not None for response in documents
         )
 
 
 def opened(app: Flask) -> dict[str, TestResponse]:
     """Request every sample page as a permitted user, or anonymously; map path to response."""
-    signed_in, answers = [*everybody(app), (None, app.test_client())], {}
-    for address in samples.addresses(app):
-        door = app.view_functions[address.endpoint].permission  # test_rights.py tries it
+    signed_in, responses = [*everybody(app), (None, app.test_client())], {}
+    for address in samples.list_sample_urls(app):
+        permission = app.view_functions[address.endpoint].permission  # test_rights.py tries it
         missing = False
         for actor, client in signed_in:
             # What is not there for the office can only be an applicant's own.
-            if actor and (not door.allows(actor) or (missing and not is_applicant(actor, None))):
+            if actor and (
+                not permission.allows(actor) or (missing and not is_applicant(actor, None))
+            ):
                 continue
-            with client.get(address.path) as answer:
-                answer.get_data()  # and let the file go that it may come from
-            answers[address.path] = answer
-            if not 400 <= answer.status_code < 500 and "/logga-in" not in (answer.location or ""):
+            with client.get(address.path) as response:
+                response.get_data()  # and let the file go that it may come from
+            responses[address.path] = response
+            if not 400 <= response.status_code < 500 and "/logga-in" not in (
+                response.location or ""
+            ):
                 break
-            missing |= answer.status_code in {404, 410} and is_office(actor, None)
-    return answers
+            missing |= response.status_code in {404, 410} and is_office(actor, None)
+    return responses
 
 
 def lost(old: Any, new: Any, place: str = "") -> Iterator[str]:
@@ -202,13 +215,15 @@ def lost(old: Any, new: Any, place: str = "") -> Iterator[str]:
         for key, value in old.items():
             yield from lost(value, new.get(key), f"{place}.{key}")
     elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
-        for number, (one, other) in enumerate(zip(old, new, strict=True)):
-            yield from lost(one, other, f"{place}[{number}]")
+        for number, (old_element, new_element) in enumerate(zip(old, new, strict=True)):
+            yield from lost(old_element, new_element, f"{place}[{number}]")
     elif old != new and place not in {".format", ".version"}:
         yield f"{place}: {old!r} became {new!r}"
 
 
-def test_exchanged_files_are_read_whole(unpacked: Path, app: Flask, db_session: Session):
+def test_export_files_of_every_release_import_without_loss(
+    unpacked: Path, app: Flask, db_session: Session
+):
     with closing(sqlite3.connect(unpacked / "backup-sqlite/database.sqlite3")) as stored:
         bodies = stored.execute("SELECT name, kind FROM body").fetchall()
         members = stored.execute("SELECT name, party_type, position FROM member_organisation")
@@ -222,13 +237,13 @@ def test_exchanged_files_are_read_whole(unpacked: Path, app: Flask, db_session: 
     (meeting,) = unpacked.glob("meeting-*.json")
     day = date.fromisoformat(meeting.stem.removeprefix("meeting-"))
 
-    made = of_applications.import_application(db_session, actor=None, content=application)
-    name = made.name
+    imported = of_applications.import_application(db_session, actor=None, content=application)
+    name = imported.name
     db_session.commit()
     of_minutes.import_meeting(db_session, actor=None, content=meeting.read_bytes())
     db_session.commit()
 
-    again = of_applications.export_application(db_session, name)
-    assert list(lost(json.loads(application), json.loads(again))) == []
-    again = of_minutes.export_meeting(db_session, day)
-    assert list(lost(json.loads(meeting.read_bytes()), json.loads(again))) == []
+    exported = of_applications.export_application(db_session, name)
+    assert list(lost(json.loads(application), json.loads(exported))) == []
+    exported = of_minutes.export_meeting(db_session, day)
+    assert list(lost(json.loads(meeting.read_bytes()), json.loads(exported))) == []

@@ -21,7 +21,7 @@ from app.config import ROOT
 from app.kernel.core import clock
 from app.kernel.database import db, storage
 from app.kernel.ops import backup, backup_database, schema
-from tests.conftest import settings_for
+from tests.conftest import build_settings
 from tests.support import processes, releases
 from tests.support.installations import empty_app, run, store
 
@@ -53,7 +53,7 @@ def database(release_1: Path, tmp_path: Path) -> Path:
 
 @pytest.fixture
 def installation(database: Path) -> Iterator[Flask]:
-    app = create_app(settings_for(f"sqlite:///{database}", database.parent))
+    app = create_app(build_settings(f"sqlite:///{database}", database.parent))
     with clock.frozen_at(NOW):
         yield app
     app.extensions["engine"].dispose()
@@ -186,10 +186,10 @@ def test_retrying_a_failing_migration_keeps_one_copy(installation: Flask, databa
 def test_no_copy_is_taken_for_a_reached_or_unknown_revision(
     installation: Flask, database: Path, revision: str, exit_code: int
 ):
-    answer = run(installation, "db", "upgrade", revision)
+    cli_result = run(installation, "db", "upgrade", revision)
 
-    assert (answer.exit_code, list_copies(database)) == (exit_code, [])
-    assert "schema 001" in answer.output
+    assert (cli_result.exit_code, list_copies(database)) == (exit_code, [])
+    assert "schema 001" in cli_result.output
     assert revision_of(database) == "001"
 
 

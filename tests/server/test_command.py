@@ -27,8 +27,8 @@ def environment(tmp_path):
     return {**os.environ, "PYTHONPATH": str(ROOT), "KLUBBA_HOME": str(tmp_path / "vårt förbund")}
 
 
-def told(environment, *words):
-    return processes.run(processes.KLUBBA, *words, env=environment)
+def run_klubba(environment, *arguments):
+    return processes.run(processes.KLUBBA, *arguments, env=environment)
 
 
 def free_port():
@@ -37,19 +37,21 @@ def free_port():
         return probe.getsockname()[1]
 
 
-def test_the_version_is_told_without_loading_the_program(environment):
-    asked = "import sys, app.command; print(app.__version__, 'app.factory' in sys.modules)"
-    done = subprocess.run(
-        [sys.executable, "-c", asked], env=environment, capture_output=True, text=True, check=True
+def test_version_is_printed_without_loading_the_application(environment):
+    script = "import sys, app.command; print(app.__version__, 'app.factory' in sys.modules)"
+    process = subprocess.run(
+        [sys.executable, "-c", script], env=environment, capture_output=True, text=True, check=True
     )
 
-    assert done.stdout.split() == [app.__version__, "False"]
-    assert told(environment, "--version").stdout == f"{app.__version__}\n"
+    assert process.stdout.split() == [app.__version__, "False"]
+    assert run_klubba(environment, "--version").stdout == f"{app.__version__}\n"
 
 
 def test_the_help_lists_every_command_as_the_command_describes_itself(environment, make_app):
     commands = make_app().cli.commands
-    listed = told({**environment, "SMTP_PORT": "post"}, "--help").stdout  # refused, if it is read
+    listed = run_klubba(
+        {**environment, "SMTP_PORT": "post"}, "--help"
+    ).stdout  # refused, if it is read
 
     assert {
         name: command.get_short_help_str(limit=200)
@@ -61,59 +63,62 @@ def test_the_help_lists_every_command_as_the_command_describes_itself(environmen
 
 
 @pytest.mark.slow
-def test_a_setting_that_is_refused_is_told_in_one_sentence(environment):
-    for words in (["worker"], ["run", "--port", str(free_port())]):
-        done = told({**environment, "SMTP_PORT": "post"}, *words)
+def test_invalid_setting_gives_a_one_line_error(environment):
+    for arguments in (["worker"], ["run", "--port", str(free_port())]):
+        process = run_klubba({**environment, "SMTP_PORT": "post"}, *arguments)
 
-        assert done.returncode == 1
-        assert done.stderr == (
+        assert process.returncode == 1
+        assert process.stderr == (
             "Error: SMTP_PORT=post är ingen port. Skriv SMTP_PORT=587, eller ett annat tal från 1 "
             "till 65535.\n"
         )
 
 
 @pytest.mark.slow
-def test_a_database_that_does_not_answer_is_told_in_one_line(environment):
-    with socket.socket() as held:
-        held.bind(("127.0.0.1", 0))  # ours, and nobody listens
-        address = f"postgresql://klubba@127.0.0.1:{held.getsockname()[1]}/klubba\r"
-        done = told({**environment, "DATABASE_URL": address}, "db", "upgrade")
+def test_unreachable_database_gives_a_one_line_error(environment):
+    with socket.socket() as bound_socket:
+        bound_socket.bind(("127.0.0.1", 0))  # ours, and nobody listens
+        url = f"postgresql://klubba@127.0.0.1:{bound_socket.getsockname()[1]}/klubba\r"
+        process = run_klubba({**environment, "DATABASE_URL": url}, "db", "upgrade")
 
-    assert done.returncode == 1
-    assert done.stderr.startswith("Error: Databasen svarar inte. Se efter att databasservern")
-    assert done.stderr.count("\n") == 1
+    assert process.returncode == 1
+    assert process.stderr.startswith("Error: Databasen svarar inte. Se efter att databasservern")
+    assert process.stderr.count("\n") == 1
 
 
 @pytest.mark.slow
-def test_what_a_command_says_of_a_disk_is_said_once(environment):
-    done = told({**environment, "KLUBBA_HOME": "/sys/klubba"}, "db", "upgrade")
+def test_disk_error_is_printed_once(environment):
+    process = run_klubba({**environment, "KLUBBA_HOME": "/sys/klubba"}, "db", "upgrade")
 
-    assert done.returncode == 1
-    assert done.stderr.startswith("Error: Mappen /sys/klubba går inte att skapa (")
-    assert (done.stderr.count("\n"), done.stderr.count("/sys/klubba")) == (1, 1)
+    assert process.returncode == 1
+    assert process.stderr.startswith("Error: Mappen /sys/klubba går inte att skapa (")
+    assert (process.stderr.count("\n"), process.stderr.count("/sys/klubba")) == (1, 1)
 
 
 @pytest.mark.parametrize("port", ["80000", "webb"])
-def test_a_port_that_is_none_is_refused_in_one_line(environment, port):
-    done = told({**environment, "PORT": port}, "web")
+def test_invalid_port_gives_a_one_line_error(environment, port):
+    process = run_klubba({**environment, "PORT": port}, "web")
 
-    assert (done.returncode, done.stderr.count("\n")) == (1, 1)
-    assert "PORT ska vara ett tal" in done.stderr
+    assert (process.returncode, process.stderr.count("\n")) == (1, 1)
+    assert "PORT ska vara ett tal" in process.stderr
 
 
 def test_a_port_that_is_taken_is_refused_with_what_to_do(monkeypatch):
     monkeypatch.setattr(running, "_PORT_RELEASE_SECONDS", 0.2)
-    with socket.socket() as other:
-        other.bind(("127.0.0.1", 0))
-        other.listen()
-        port = other.getsockname()[1]
-        answers = [
+    with socket.socket() as listener:
+        listener.bind(("127.0.0.1", 0))
+        listener.listen()
+        port = listener.getsockname()[1]
+        cli_results = [
             CliRunner().invoke(running.run, ["--port", str(port)]),
             CliRunner().invoke(running.web, env={"PORT": str(port)}),
         ]
 
-    for done in answers:
-        assert (done.exit_code, f"Porten {port} är upptagen" in done.stderr) == (1, True)
+    for cli_result in cli_results:
+        assert (cli_result.exit_code, f"Porten {port} är upptagen" in cli_result.stderr) == (
+            1,
+            True,
+        )
 
 
 @pytest.mark.slow
@@ -159,4 +164,4 @@ def test_an_empty_association_starts_from_any_folder_and_stops_whole(environment
 def test_the_program_ends_when_the_server_cannot_start(environment):
     broken = {**environment, "WEB_WORKERS": "två", "PORT": str(free_port())}
 
-    assert told(broken, "run", "--empty").returncode == 1
+    assert run_klubba(broken, "run", "--empty").returncode == 1

@@ -46,18 +46,18 @@ def test_the_build_context_has_all_that_the_wheel_is_built_from():
 def test_the_commands_of_the_compose_file_start(tmp_path):
     services = yaml.safe_load((ROOT / "compose.yaml").read_text("utf-8"))["services"]
     port, log = free_port(), tmp_path / "log"
-    own = {
+    overrides = {
         "KLUBBA_URL": f"https://localhost:{port}",
         "SECRET_KEY": secrets.token_hex(32),
         "DATABASE_URL": database.create_postgresql("klubba_container"),
         "KLUBBA_HOME": str(tmp_path),
         "PORT": str(port),
     }
-    assert own.keys() <= services["web"]["environment"].keys()
+    assert overrides.keys() <= services["web"]["environment"].keys()
     assert "KLUBBA_BIND=0.0.0.0" in (ROOT / "Containerfile").read_text("utf-8")
 
     def start(name):
-        env = services[name]["environment"] | own | {"KLUBBA_BIND": "127.0.0.2"}
+        env = services[name]["environment"] | overrides | {"KLUBBA_BIND": "127.0.0.2"}
         command = services[name]["command"]
         return processes.Process(processes.KLUBBA, *command, env=env, stdout=log, stderr=log)
 

@@ -37,7 +37,7 @@ def read_blocks():
     return [block.replace("\\\n", " ").splitlines() for block in blocks]
 
 
-def administer(statement):
+def execute_admin_sql(statement):
     engine = create_engine(postgres.url("postgres"), isolation_level="AUTOCOMMIT")
     with engine.connect() as connection:
         connection.execute(text(statement))
@@ -69,8 +69,8 @@ class Machine:
             (root / file.name).write_text(self._localise(file.read_text("utf-8")))
 
     def _localise(self, line):
-        for written, here in self._replacements.items():
-            line = line.replace(written, here)
+        for documented, local in self._replacements.items():
+            line = line.replace(documented, local)
         return line
 
     def follow(self, block):
@@ -94,11 +94,11 @@ class Machine:
                 for unit in units:
                     self._control(verb, self.units / f"{unit}.service")
             case ["runuser", "-u", "postgres", "--", "psql", "-c", statement]:
-                administer(statement)
+                execute_admin_sql(statement)
             case ["runuser", "-u", "postgres", "--", "createuser", *options, role]:
                 rights = [option[2:] for option in options if option != "--pwprompt"]
-                administer(f"DROP ROLE IF EXISTS {role}")
-                administer(f"CREATE ROLE {role} LOGIN {' '.join(rights)}")
+                execute_admin_sql(f"DROP ROLE IF EXISTS {role}")
+                execute_admin_sql(f"CREATE ROLE {role} LOGIN {' '.join(rights)}")
             case _:
                 subprocess.run(["sh", "-ec", line], cwd=self.root, check=True)
         return ""
@@ -140,7 +140,7 @@ class Machine:
 
 def drop_association(name):
     database.drop_postgresql(f"klubba_{name}")
-    administer(f"DROP ROLE IF EXISTS klubba_{name}")
+    execute_admin_sql(f"DROP ROLE IF EXISTS klubba_{name}")
 
 
 @pytest.fixture
@@ -150,7 +150,7 @@ def machines(tmp_path):
     rules = Path(os.environ[postgres.RUN_DIRECTORY], "cluster", "pg_hba.conf")
     roles = ",".join(f"klubba_{name}" for name in NAMES)
     rules.write_text(f"host all {roles} 127.0.0.1/32 scram-sha-256\n{rules.read_text()}")
-    administer("SELECT pg_reload_conf()")
+    execute_admin_sql("SELECT pg_reload_conf()")
     both = [Machine(tmp_path / name, tmp_path / "copies") for name in ("first", "second")]
     yield both
     for process in (process for machine in both for process in machine.running.values()):
@@ -207,10 +207,10 @@ def test_from_an_empty_machine_to_two_associations_an_upgrade_and_a_move(machine
 
     with Session(connect(first, "alvbygden")) as session, session.begin():
         people.make_association(session).name = "Ändrat av misstag"
-    own, others = (min((tmp_path / "copies" / name).iterdir()) for name in NAMES)
-    refused = first.klubba("--for", "alvbygden", "restore", str(others))
+    own_backup, foreign_backup = (min((tmp_path / "copies" / name).iterdir()) for name in NAMES)
+    refused = first.klubba("--for", "alvbygden", "restore", str(foreign_backup))
     assert (refused.returncode, "--moved" in refused.stderr) == (1, True)
-    first.follow([line.replace("BACKUP", own.name) for line in restore])
+    first.follow([line.replace("BACKUP", own_backup.name) for line in restore])
     assert "Alvbygden" in first.get("alvbygden", "/logga-in")[1]
 
 
@@ -240,7 +240,7 @@ def test_an_upgrade_of_all_goes_on_past_one_that_fails(tmp_path):
     assert "--for" in klubba("db", "upgrade").stderr
 
 
-def test_a_lost_terminal_during_leave_opens_the_association_again(tmp_path):
+def test_sighup_during_leave_reopens_the_association(tmp_path):
     fleet = Fleet(tmp_path)
     fleet.create("a")
     (tenant,) = fleet.list_tenants()

@@ -39,13 +39,13 @@ def upload(port: int, size: int) -> tuple[int, str]:
     chunk = b"x" * (1 << 20)
     for _ in range(size // len(chunk)):
         connection.send(chunk)
-    answer = connection.getresponse()
-    body = answer.read().decode()
+    response = connection.getresponse()
+    body = response.read().decode()
     connection.close()
-    return answer.status, body
+    return response.status, body
 
 
-def children(pid: int) -> list[int]:
+def list_child_pids(pid: int) -> list[int]:
     return [int(n) for n in Path(f"/proc/{pid}/task/{pid}/children").read_text().split()]
 
 
@@ -58,30 +58,32 @@ def test_a_file_of_50_mb_gets_our_page_from_the_real_server(server):
 
 
 def test_a_killed_web_process_is_replaced(server):
-    (before,) = children(server.process.pid)
+    (before,) = list_child_pids(server.process.pid)
     os.kill(before, signal.SIGKILL)
 
-    answer = gunicorn.patiently(f"{server.address}/logga-in", server)
+    answer = gunicorn.fetch_when_ready(f"{server.address}/logga-in", server)
 
     assert "Logga in" in answer
-    assert before not in children(server.process.pid)
+    assert before not in list_child_pids(server.process.pid)
 
 
-def test_rule_k20_the_server_notes_the_board_also_when_it_cannot_reach_its_own_address(
+def test_rule_k20_server_records_the_board_even_when_its_own_url_is_unreachable(
     app, db_session, clock, public_address
 ):
     clock.stop(cycle.AFTERNOON)
-    cycle.attested(db_session, create_world(db_session))
+    cycle.create_attested_minutes(db_session, create_world(db_session))
     db_session.commit()
-    with socket.socket() as nobody:
-        nobody.bind(("127.0.0.1", 0))
-        address = f"http://127.0.0.1:{nobody.getsockname()[1]}"
+    with socket.socket() as unused_socket:
+        unused_socket.bind(("127.0.0.1", 0))
+        address = f"http://127.0.0.1:{unused_socket.getsockname()[1]}"
         values = {"KLUBBA_URL": address, "KLUBBA_CLOCK": cycle.AFTERNOON.isoformat()}
         with gunicorn.running(app.extensions["settings"], **values):
             deadline = time.monotonic() + 60
-            while not (seen := db_session.scalars(select(BoardWatch.last_seen_at)).all()):
+            while not (
+                last_seen_times := db_session.scalars(select(BoardWatch.last_seen_at)).all()
+            ):
                 assert time.monotonic() < deadline, "nothing was noted"
                 db_session.rollback()
                 time.sleep(0.1)
 
-    assert seen[0] >= cycle.AFTERNOON
+    assert last_seen_times[0] >= cycle.AFTERNOON

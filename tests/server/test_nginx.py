@@ -47,9 +47,9 @@ def front(app, db_session, tmp_path):
     people.make_association(db_session)
     db_session.commit()
     authority = trustme.CA()
-    made = authority.issue_cert(NAME)
-    made.private_key_pem.write_to_path(str(tmp_path / "key"))
-    for part in made.cert_chain_pems:
+    certificate = authority.issue_cert(NAME)
+    certificate.private_key_pem.write_to_path(str(tmp_path / "key"))
+    for part in certificate.cert_chain_pems:
         part.write_to_path(str(tmp_path / "cert"), append=True)
     plain, secure = free_port(), free_port()
     with ExitStack() as stack:
@@ -91,22 +91,22 @@ def wait_for(port: int, process: subprocess.Popen[bytes]) -> None:
 def test_people_log_in_through_nginx_as_the_manual_configures_it(front, tmp_path):
     plain, secure, trust = front
 
-    def ask(method, body=None, path="/logga-in", **headers):
+    def send_request(method, body=None, path="/logga-in", **headers):
         raw = socket.create_connection(("127.0.0.1", secure), timeout=30)
         connection = http.client.HTTPConnection(NAME, secure)
         connection.sock = trust.wrap_socket(raw, server_hostname=NAME)
         connection.request(method, path, body, headers)
-        answer = connection.getresponse()
-        page = answer.read().decode()
+        response = connection.getresponse()
+        page = response.read().decode()
         connection.close()
-        return answer, page
+        return response, page
 
-    first, page = ask("GET")
+    first, page = send_request("GET")
     cookie = first.headers["Set-Cookie"].partition(";")[0]
     token = re.search(r'name="csrf_token" value="([^"]+)"', page)[1]
     origin = f"https://{NAME}:{secure}"
     form = {"Content-Type": "application/x-www-form-urlencoded", "Cookie": cookie}
-    _, answer = ask(
+    _, answer = send_request(
         "POST", f"csrf_token={token}&email=a@b.example&password=x", **form, Origin=origin
     )
 
@@ -120,9 +120,9 @@ def test_people_log_in_through_nginx_as_the_manual_configures_it(front, tmp_path
 
     # Rule ANON: of all this only what is not about answering a survey is logged.
     for path in ("/svara/abc", "/Svara/abc/tack", "/static/css/surveys.css", "/halsa"):
-        ask("GET", path=path)
-    ask("POST", "ticket=1", path="/svara/abc", **form)
-    ask("GET", path="/halsa")
+        send_request("GET", path=path)
+    send_request("POST", "ticket=1", path="/svara/abc", **form)
+    send_request("GET", path="/halsa")
     logged = (tmp_path / "access").read_text()
     assert "/halsa" in logged
     assert not re.search("svara|static", logged, re.IGNORECASE)

@@ -83,7 +83,7 @@ def signers(app, db_session, clock, tmp_path):
     """Back up an association on SQLite and disk, and return who must sign its minutes."""
     clock.stop(cycle.AFTERNOON)
     world = create_world(db_session)
-    cycle.frozen(db_session, world)
+    cycle.create_frozen_minutes(db_session, world)
     for user in cycle.signers(world):
         second_factor.enrol(db_session, user)
     db_session.commit()
@@ -97,9 +97,9 @@ def cluster(signers, tmp_path):
     with standby.running_pair() as pair:
         cluster = Cluster(tmp_path, pair)
         try:
-            for words in (("restore", str(tmp_path / "backup")), ("sealing", "init")):
-                done = cluster.a.command(*words)
-                assert done.returncode == 0, done.stderr
+            for arguments in (("restore", str(tmp_path / "backup")), ("sealing", "init")):
+                process = cluster.a.command(*arguments)
+                assert process.returncode == 0, process.stderr
             shutil.copytree(cluster.a.home / "seal", cluster.b.home / "seal")
             yield cluster
         finally:
@@ -218,8 +218,8 @@ def test_nothing_saved_is_lost_or_doubled_when_nodes_and_the_primary_fall(
     assert len(cluster.query("SELECT id FROM attestation")) == len(signers)
     (sealed,) = cluster.query("SELECT sha256 FROM file_version WHERE data ->> 'sealed_by' <> ''")
     assert S3Storage(cluster.bucket).get(sealed.sha256).startswith(b"%PDF")
-    for words in (("audit", "verify"), ("backup", str(tmp_path / "after"))):
-        done = a.command(*words)  # verifies the seal that b made, too
-        assert done.returncode == 0, done.stdout + done.stderr
+    for arguments in (("audit", "verify"), ("backup", str(tmp_path / "after"))):
+        process = a.command(*arguments)  # verifies the seal that b made, too
+        assert process.returncode == 0, process.stdout + process.stderr
     assert sealed.sha256 in backup.read_manifest(tmp_path / "after").files
     assert [path for node in (a, b) for path in node.files.glob("*")] == []

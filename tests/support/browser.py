@@ -20,7 +20,7 @@ from werkzeug.serving import WSGIRequestHandler, make_server
 
 from app.config import Settings
 from app.kernel.database import db
-from tests.support.kept import forget
+from tests.support.kept import invalidate_history
 
 if TYPE_CHECKING:
     from _typeshed.wsgi import StartResponse, WSGIApplication, WSGIEnvironment
@@ -47,7 +47,7 @@ _LIGHTER = (
 Loader = Callable[[Session], object]
 
 
-def launched(playwright: Playwright, names: Iterable[str]) -> Browser:
+def launch_chromium(playwright: Playwright, names: Iterable[str]) -> Browser:
     """Start the first of the programs that the machine has; skips the test without any."""
     path = next((path for name in names if (path := shutil.which(name))), None)
     if path is None:
@@ -60,14 +60,14 @@ def launched(playwright: Playwright, names: Iterable[str]) -> Browser:
     )
 
 
-class Quiet(WSGIRequestHandler):
+class QuietRequestHandler(WSGIRequestHandler):
     """A request handler that writes no log."""
 
     def log(self, type: str, message: str, *args: Any) -> None:  # noqa: A002 -- inherited name
         """Write nothing."""
 
 
-def closing_answers(app: WSGIApplication) -> WSGIApplication:
+def ensure_responses_closed(app: WSGIApplication) -> WSGIApplication:
     """Wrap an application so that its answers are closed even when the browser has hung up.
 
     When a browser leaves a page it resets the connections of what it was fetching. Werkzeug's
@@ -75,21 +75,21 @@ def closing_answers(app: WSGIApplication) -> WSGIApplication:
     and a static file stays open until the interpreter finds it and warns.
     """
 
-    def answered(environ: WSGIEnvironment, start: StartResponse) -> Iterator[bytes]:
-        answer: Iterable[bytes] = app(environ, start)
+    def wrapped_app(environ: WSGIEnvironment, start: StartResponse) -> Iterator[bytes]:
+        response: Iterable[bytes] = app(environ, start)
         with ExitStack() as stack:
-            if hasattr(answer, "close"):
-                stack.callback(answer.close)
-            yield from answer
+            if hasattr(response, "close"):
+                stack.callback(response.close)
+            yield from response
 
-    return answered
+    return wrapped_app
 
 
 @contextmanager
 def serving(app: Flask | WSGIApplication) -> Iterator[str]:
     """Serve the application on a free port inside the block; gives its address."""
-    served = closing_answers(app)
-    server = make_server("127.0.0.1", 0, served, threaded=True, request_handler=Quiet)
+    served = ensure_responses_closed(app)
+    server = make_server("127.0.0.1", 0, served, threaded=True, request_handler=QuietRequestHandler)
     server.daemon_threads = True
     thread = threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True)
     thread.start()
@@ -101,39 +101,39 @@ def serving(app: Flask | WSGIApplication) -> Iterator[str]:
         server.server_close()
 
 
-def load(app: Flask, loader: Loader, kept: Path) -> None:
+def load(app: Flask, loader: Loader, cache_dir: Path) -> None:
     """Run the loader into the app's SQLite database and storage, or restore its cached copy."""
-    forget()  # the file is replaced behind the factories' back
+    invalidate_history()  # the file is replaced behind the factories' back
     settings: Settings = app.extensions["settings"]
     file = Path(str(make_url(settings.database_url).database))
-    if kept.exists():
+    if cache_dir.exists():
         app.extensions["engine"].dispose()
-        shutil.copyfile(kept / "database", file)
-        shutil.copytree(kept / "files", settings.storage_dir, dirs_exist_ok=True)
+        shutil.copyfile(cache_dir / "database", file)
+        shutil.copytree(cache_dir / "files", settings.storage_dir, dirs_exist_ok=True)
         return
     with app.app_context(), db.new_session() as session, db.committing(session):
         loader(session)
     app.extensions["engine"].dispose()
-    kept.mkdir(parents=True)
+    cache_dir.mkdir(parents=True)
     with closing(sqlite3.connect(file)) as connection:
         connection.execute("PRAGMA wal_checkpoint(TRUNCATE)")
-    shutil.copyfile(file, kept / "database")
-    shutil.copytree(settings.storage_dir, kept / "files")
+    shutil.copyfile(file, cache_dir / "database")
+    shutil.copytree(settings.storage_dir, cache_dir / "files")
 
 
-def watch(page: Page) -> list[str]:
+def collect_page_errors(page: Page) -> list[str]:
     """Give a list that fills with errors of scripts, policies and missing static files."""
-    troubles: list[str] = []
+    errors: list[str] = []
 
     def console(message: ConsoleMessage) -> None:
         if message.type != "error":
             return
         # A page that is itself a refusal (403, 404) is reported like a missing file.
         if not message.text.startswith("Failed to load resource"):
-            troubles.append(f"{page.url}: {message.text}")
+            errors.append(f"{page.url}: {message.text}")
         elif "with a status of" in message.text and "/static/" in message.location["url"]:
-            troubles.append(f"{message.location['url']}: {message.text}")
+            errors.append(f"{message.location['url']}: {message.text}")
 
     page.on("console", console)
-    page.on("pageerror", lambda error: troubles.append(f"{page.url}: {error}"))
-    return troubles
+    page.on("pageerror", lambda error: errors.append(f"{page.url}: {error}"))
+    return errors

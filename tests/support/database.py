@@ -60,7 +60,7 @@ class TestDatabase:
         if self.kind != "sqlite":
             self.clean()
         elif self._restore_in_place(engine):
-            kept.forget()
+            kept.invalidate_history()
         else:
             engine.dispose()  # its file is replaced
             self.clean()
@@ -83,8 +83,8 @@ class TestDatabase:
             self._reusable.pop().dispose()
         if self.kind == "sqlite":
             path = Path(str(make_url(self.url).database))
-            for left in path.parent.glob(f"{path.name}*"):
-                left.unlink()
+            for leftover_file in path.parent.glob(f"{path.name}*"):
+                leftover_file.unlink()
             shutil.copyfile(path.with_suffix(".empty"), path)
         else:
             assert self.cleaner is not None
@@ -93,7 +93,7 @@ class TestDatabase:
                 if next(_cleanings) % _VACUUM_EVERY == 0:
                     for table in connection.scalars(_SWOLLEN).all():
                         connection.execute(text(f"VACUUM (SKIP_LOCKED) {table}"))
-        kept.forget()
+        kept.invalidate_history()
 
 
 def prepare_sqlite(folder: Path) -> TestDatabase:
@@ -113,14 +113,14 @@ def prepare_sqlite(folder: Path) -> TestDatabase:
 def prepare_postgresql() -> TestDatabase:
     """Make a database of this worker's own in the shared cluster, with the schema."""
     name = "klubba_" + os.environ.get("PYTEST_XDIST_WORKER", "main")
-    address = create_postgresql(name)
-    engine = make_engine(address)
+    url = create_postgresql(name)
+    engine = make_engine(url)
     schema.load_metadata(PACKAGES).create_all(engine)
     with engine.begin() as connection:
         connection.execute(text(_EMPTY))
     engine.dispose()
-    cleaner = create_engine(address, pool_size=1, isolation_level="AUTOCOMMIT")
-    return TestDatabase("postgresql", address, cleaner)
+    cleaner = create_engine(url, pool_size=1, isolation_level="AUTOCOMMIT")
+    return TestDatabase("postgresql", url, cleaner)
 
 
 def create_postgresql(name: str, options: str = "") -> str:

@@ -16,24 +16,24 @@ from app.devtools.demo import loading
 from app.kernel.core import clock
 from app.kernel.database import db
 from tests.support import database, postgres
-from tests.support.kept import forget
+from tests.support.kept import invalidate_history
 
 TODAY = datetime(2018, 10, 17, 9, 30, tzinfo=clock.STOCKHOLM)
 
 
-def put_into(app: Flask, file: Path, files: Path) -> None:
+def install_demo(app: Flask, file: Path, files: Path) -> None:
     """Fill an application's SQLite file and storage with the demonstration of TODAY."""
-    forget()
-    kept = Path(os.environ[postgres.RUN_DIRECTORY]) / "demonstration"
-    with (kept.parent / "demonstration.lock").open("w") as lock:
+    invalidate_history()
+    cache_dir = Path(os.environ[postgres.RUN_DIRECTORY]) / "demonstration"
+    with (cache_dir.parent / "demonstration.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if not kept.exists():
+        if not cache_dir.exists():
             _load(app, file)
-            shutil.copytree(files, kept / "files")
-            shutil.copyfile(file, kept / "database")
+            shutil.copytree(files, cache_dir / "files")
+            shutil.copyfile(file, cache_dir / "database")
             return
-    shutil.copyfile(kept / "database", file)
-    shutil.copytree(kept / "files", files, dirs_exist_ok=True)
+    shutil.copyfile(cache_dir / "database", file)
+    shutil.copytree(cache_dir / "files", files, dirs_exist_ok=True)
 
 
 def _load(app: Flask, file: Path) -> None:
@@ -49,7 +49,7 @@ def _load(app: Flask, file: Path) -> None:
         connection.execute("PRAGMA wal_checkpoint(TRUNCATE)")
 
 
-def empty_file(folder: Path) -> tuple[str, Path]:
+def create_empty_database(folder: Path) -> tuple[str, Path]:
     """Create an empty SQLite database with the schema; return its URL and file."""
     prepared = database.prepare_sqlite(folder)
     prepared.clean()

@@ -21,8 +21,8 @@ class Fleet:
 
     def write(self, name: str, **variables: str) -> Path:
         """Register an association at NAME.localhost, and return its home."""
-        own = {"KLUBBA_URL": f"http://{name}.localhost:9", "SECRET_KEY": secrets.token_hex(32)}
-        env_files.write_env_file(self.folder / f"{name}.env", own | variables)
+        defaults = {"KLUBBA_URL": f"http://{name}.localhost:9", "SECRET_KEY": secrets.token_hex(32)}
+        env_files.write_env_file(self.folder / f"{name}.env", defaults | variables)
         (self.homes / name).mkdir()
         return self.homes / name
 

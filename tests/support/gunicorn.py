@@ -46,20 +46,20 @@ def running(settings: Settings, **environment: str) -> Iterator[Server]:
     process = Process("gunicorn", "-c", "gunicorn.conf.py", "wsgi:app", env=values)
     server = Server(f"http://127.0.0.1:{port}", process)
     try:
-        patiently(f"{server.address}/halsa", server)
+        fetch_when_ready(f"{server.address}/halsa", server)
         yield server
     finally:
         process.terminate()
         process.wait()
 
 
-def patiently(address: str, server: Server) -> str:
+def fetch_when_ready(url: str, server: Server) -> str:
     """Fetch the page at the URL, retrying until the server responds."""
     deadline = time.monotonic() + 60
     while True:
         try:
-            with urllib.request.urlopen(address, timeout=5) as answer:
-                return str(answer.read().decode())
+            with urllib.request.urlopen(url, timeout=5) as response:
+                return str(response.read().decode())
         except OSError:  # also a timeout: the port is open while the server warms up
             assert server.process.poll() is None, "gunicorn ended"
             assert time.monotonic() < deadline, "gunicorn did not answer"

@@ -10,9 +10,9 @@ from app.kernel.core.hooks import Hook
 from app.kernel.health import conditions
 
 
-def ask_only(monkeypatch: pytest.MonkeyPatch, *parts: Callable[..., object]) -> None:
+def use_only_health_checks(monkeypatch: pytest.MonkeyPatch, *checks: Callable[..., object]) -> None:
     """Replace the registered health checks with these until the test ends."""
     hook = Hook()
-    for one in parts:
-        hook.subscribe(one)
+    for check in checks:
+        hook.subscribe(check)
     monkeypatch.setattr(conditions, "health_checks", hook)

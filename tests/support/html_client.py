@@ -36,7 +36,7 @@ class Page(TestResponse):
     @cached_property
     def tree(self) -> Element:
         """Return the parsed page; a strict parser has looked at it when it was new."""
-        return page_lint.quickly(_WHOLE_DATE.sub(r"\1", self.text))
+        return page_lint.parse_lenient(_WHOLE_DATE.sub(r"\1", self.text))
 
     @property
     def heading(self) -> str:
@@ -77,8 +77,8 @@ class Page(TestResponse):
         scopes = [*opened, *self.tree.iter("main"), self.tree]
         forms = [form for scope in scopes for form in scope.iter("form")]
         for form in forms:
-            wanted = form.get("action") == action if action else form.get("method") == "post"
-            if wanted:
+            is_match = form.get("action") == action if action else form.get("method") == "post"
+            if is_match:
                 return form_values(form)
             for button in form.iter("button") if action else ():
                 if button.get("formaction") == action:
@@ -89,9 +89,9 @@ class Page(TestResponse):
         raise AssertionError(f"no form {action or ''} on {self.request.path}")
 
 
-def number_in(sent: dict[str, Any]) -> int:
+def get_version_number(form_data: dict[str, Any]) -> int:
     """Return the number of the version in a form, or in an answer to autosave."""
-    return int(str(sent["version"]).partition(" ")[0])
+    return int(str(form_data["version"]).partition(" ")[0])
 
 
 def form_values(form: Element) -> dict[str, Any]:
@@ -139,10 +139,10 @@ class HtmlClient(FlaskClient):
         response = contextvars.Context().run(super().open, *args, **kwargs)
         if session is not None:
             session.expire_all()
-        left: list[str] = self.application.extensions.pop("left_uncommitted", [])
-        assert not left, f"{response.request.path} left uncommitted: {left}"
+        uncommitted: list[str] = self.application.extensions.pop("left_uncommitted", [])
+        assert not uncommitted, f"{response.request.path} left uncommitted: {uncommitted}"
         if response.status_code < _SERVER_ERROR and response.mimetype == "text/html":
-            self._read(cast("Page", response))
+            self._lint_page(cast("Page", response))
         return cast("Page", response)
 
     def post(self, *args: Any, **kwargs: Any) -> Page:
@@ -156,8 +156,8 @@ class HtmlClient(FlaskClient):
         session = self.prepared()
         if session is not None:
             session.commit()
-        with self.session_transaction() as kept:
-            raw = kept.setdefault("csrf_token", secrets.token_hex(20))
+        with self.session_transaction() as cookie_session:
+            raw = cookie_session.setdefault("csrf_token", secrets.token_hex(20))
         key = self.application.secret_key
         return str(URLSafeTimedSerializer(key, salt="wtf-csrf-token").dumps(raw))
 
@@ -170,26 +170,30 @@ class HtmlClient(FlaskClient):
         finally:
             self.foreign_words = False
 
-    def _read(self, response: Page) -> None:
+    def _lint_page(self, response: Page) -> None:
         # A redirect's little page is the library's own and never shown.
         if response.location or not response.data:
             return
         # Kept as a number: thousands of pages are the same but for days, rows and tokens. Each is
         # known by its place, so that a page with the same id twice is not taken for one without.
-        met: dict[str, str] = {}
-        same = _CHANGING.sub(lambda found: met.setdefault(found[0], str(len(met))), response.text)
-        page = hash((same, self.foreign_words))
+        placeholders: dict[str, str] = {}
+        normalized = _CHANGING.sub(
+            lambda match: placeholders.setdefault(match[0], str(len(placeholders))), response.text
+        )
+        page = hash((normalized, self.foreign_words))
         faultless: set[int] = self.application.extensions.setdefault("faultless_pages", set())
         if page in faultless:
             return
-        found = page_lint.problems(
-            response.text, resolves=resolver(self.application), foreign_words=self.foreign_words
+        problems = page_lint.list_problems(
+            response.text,
+            resolves=build_route_resolver(self.application),
+            foreign_words=self.foreign_words,
         )
-        assert not found, f"{response.request.path}:\n  " + "\n  ".join(found)
+        assert not problems, f"{response.request.path}:\n  " + "\n  ".join(problems)
         faultless.add(page)
 
 
-def resolver(app: Flask) -> Callable[[str, str], bool]:
+def build_route_resolver(app: Flask) -> Callable[[str, str], bool]:
     """Return a function that says whether the application has a route for a path and method."""
     adapter = app.url_map.bind("localhost")
 
@@ -223,13 +227,13 @@ def watch_for_uncommitted(app: Flask) -> None:
     """Note at the end of each request what its session still held."""
 
     @app.teardown_request
-    def look(_error: BaseException | None) -> None:
+    def record_uncommitted(_error: BaseException | None) -> None:
         session: Session | None = g.get("db_session")
         if session is None:
             return
-        left = [repr(row) for row in [*session.new, *session.deleted]]
-        left += [repr(row) for row in session.dirty if session.is_modified(row)]
+        uncommitted = [repr(row) for row in [*session.new, *session.deleted]]
+        uncommitted += [repr(row) for row in session.dirty if session.is_modified(row)]
         if session.info.pop("flushed", False):
-            left.append("rows that were flushed")
-        if left:
-            app.extensions.setdefault("left_uncommitted", []).extend(left)
+            uncommitted.append("rows that were flushed")
+        if uncommitted:
+            app.extensions.setdefault("left_uncommitted", []).extend(uncommitted)

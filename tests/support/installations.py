@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 
 from app import create_app
 from app.documents.files import services as files
-from tests.conftest import settings_for
+from tests.conftest import build_settings
 from tests.support import database
 
 
@@ -44,8 +44,8 @@ def empty_app(kind: str, folder: Path) -> Iterator[Flask]:
         url = database.create_postgresql(f"klubba_restored_{os.getpid()}")
     else:
         url = f"sqlite:///{folder / 'restored' / 'klubba.sqlite3'}"
-    made = create_app(settings_for(url, folder / "restored"))
-    yield made
-    made.extensions["engine"].dispose()
+    app = create_app(build_settings(url, folder / "restored"))
+    yield app
+    app.extensions["engine"].dispose()
     if kind == "postgresql":
         database.drop_postgresql(f"klubba_restored_{os.getpid()}")

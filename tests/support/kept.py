@@ -51,7 +51,7 @@ class _History:
 
 
 @dataclass
-class _Copy:
+class _CacheEntry:
     """The rows, files and return value of a factory, and the write history after it."""
 
     rows: Any
@@ -62,36 +62,36 @@ class _Copy:
 
 
 _history = _History()
-_copies: OrderedDict[bytes, _Copy] = OrderedDict()
+_copies: OrderedDict[bytes, _CacheEntry] = OrderedDict()
 _uncommitted: WeakSet[Any] = WeakSet()
 
 
-def begin(app: Flask) -> None:
+def start_history(app: Flask) -> None:
     """Begin a new history: the application's database is empty now."""
     _history.engine = app.extensions["engine"]
     _history.written = None if _history.patched else str(_history.engine.url).encode()
 
 
-def forget() -> None:
+def invalidate_history() -> None:
     """Disable the cache, so that every factory runs, until a new history starts."""
     _history.written = None
 
 
-def _noticing(patch: Callable[..., None]) -> Callable[..., None]:
+def _invalidating_cache(patch: Callable[..., None]) -> Callable[..., None]:
     def noticed(*args: Any, **kwargs: Any) -> None:
         _history.patched = True
-        forget()
+        invalidate_history()
         patch(*args, **kwargs)
 
     return noticed
 
 
 class _NoticedPatch(pytest.MonkeyPatch):  # type: ignore[misc]
-    setattr = _noticing(pytest.MonkeyPatch.setattr)
-    delattr = _noticing(pytest.MonkeyPatch.delattr)
-    setitem = _noticing(pytest.MonkeyPatch.setitem)  # also for setenv
-    delitem = _noticing(pytest.MonkeyPatch.delitem)
-    chdir = _noticing(pytest.MonkeyPatch.chdir)
+    setattr = _invalidating_cache(pytest.MonkeyPatch.setattr)
+    delattr = _invalidating_cache(pytest.MonkeyPatch.delattr)
+    setitem = _invalidating_cache(pytest.MonkeyPatch.setitem)  # also for setenv
+    delitem = _invalidating_cache(pytest.MonkeyPatch.delitem)
+    chdir = _invalidating_cache(pytest.MonkeyPatch.chdir)
 
 
 @contextmanager
@@ -112,16 +112,16 @@ def token(session: Session) -> str:
 
 
 @event.listens_for(Engine, "before_cursor_execute")
-def _written(connection: Any, _cursor: Any, statement: str, values: Any, *_rest: Any) -> None:
+def _on_statement(connection: Any, _cursor: Any, statement: str, values: Any, *_rest: Any) -> None:
     before = _history.written
     if before is None or statement.lstrip()[:10].upper().startswith(_READS):
         return
     _uncommitted.add(connection)
     if has_request_context():
-        forget()
+        invalidate_history()
     else:
-        told = json.dumps([statement, values], default=_plain)
-        _history.written = sha256(before + told.encode()).digest()
+        serialized = json.dumps([statement, values], default=_plain)
+        _history.written = sha256(before + serialized.encode()).digest()
 
 
 def _plain(value: Any) -> str:
@@ -136,34 +136,36 @@ def _committed(connection: Any) -> None:
 @event.listens_for(Engine, "rollback")
 def _rolled_back(connection: Any) -> None:
     if connection in _uncommitted:
-        forget()
+        invalidate_history()
 
 
-def kept(make: Callable[P, R]) -> Callable[P, R]:
+def cached_factory(make: Callable[P, R]) -> Callable[P, R]:
     """Cache the rows, files and result of a factory whose first argument is the session."""
     name = f"{make.__module__}.{make.__qualname__}"
 
     @wraps(make)
-    def made(*args: P.args, **kwargs: P.kwargs) -> R:
+    def wrapper(*args: P.args, **kwargs: P.kwargs) -> R:
         session: Any = args[0]
         session.flush()
-        key, given = _key(session, name, args[1:], kwargs)
+        key, argument_rows = _compute_cache_key(session, name, args[1:], kwargs)
         if key is None:
             return make(*args, **kwargs)
         if (copy := _copies.get(key)) is not None:
             _copies.move_to_end(key)
-            _put_back(session, copy)
+            _restore_entry(session, copy)
         else:
-            answer = make(*args, **kwargs)
-            if (copy := _keep(session, key, answer)) is None:
-                return answer
+            return_value = make(*args, **kwargs)
+            if (copy := _store_entry(session, key, return_value)) is None:
+                return return_value
         # The first test gets what the others get, so that their order cannot matter.
-        return _answer(session, copy, given)  # type: ignore[no-any-return]
+        return _load_return_value(session, copy, argument_rows)  # type: ignore[no-any-return]
 
-    return made
+    return wrapper
 
 
-def _key(session: Session, name: str, args: Any, kwargs: Any) -> tuple[bytes | None, Named]:
+def _compute_cache_key(
+    session: Session, name: str, args: Any, kwargs: Any
+) -> tuple[bytes | None, Named]:
     """Return the cache key (None if uncacheable) and the rows that the arguments refer to."""
     if _history.written is None or session.get_bind() is not _history.engine:
         return None, {}
@@ -174,46 +176,48 @@ def _key(session: Session, name: str, args: Any, kwargs: Any) -> tuple[bytes | N
         moment = moment.replace(hour=0, minute=0, second=0, microsecond=0)
     try:
         address = current_app.extensions["settings"].base_url  # decides whether a notice counts
-        given, named = _dumped(session, (name, moment, address, args, sorted(kwargs.items())))
+        pickled_args, named = _pickle_with_row_keys(
+            session, (name, moment, address, args, sorted(kwargs.items()))
+        )
     except (TypeError, AttributeError, pickle.PicklingError):
         return None, {}
-    return _history.written + given, named
+    return _history.written + pickled_args, named
 
 
-def _dumped(session: Session, thing: Any) -> tuple[bytes, Named]:
+def _pickle_with_row_keys(session: Session, thing: Any) -> tuple[bytes, Named]:
     """Pickle a value with ORM rows as their keys; also return the rows it refers to."""
     named: Named = {}
 
     class Pickler(pickle.Pickler):
-        def persistent_id(self, found: Any) -> Any:
-            if found is session:
+        def persistent_id(self, candidate: Any) -> Any:
+            if candidate is session:
                 return "session"
-            if not isinstance(found, Base):
+            if not isinstance(candidate, Base):
                 return None
-            identity = inspect(found).identity
+            identity = inspect(candidate).identity
             if identity is None:
                 raise pickle.PicklingError("a row without a key")
-            named.setdefault(type(found), set()).add(identity)
-            return type(found), identity
+            named.setdefault(type(candidate), set()).add(identity)
+            return type(candidate), identity
 
     stream = io.BytesIO()
     Pickler(stream).dump(thing)
     return stream.getvalue(), named
 
 
-def _keep(session: Session, key: bytes, answer: Any) -> _Copy | None:
+def _store_entry(session: Session, key: bytes, return_value: Any) -> _CacheEntry | None:
     session.flush()
     if _history.written is None:
         return None
     try:
-        dumped, named = _dumped(session, answer)
+        dumped, named = _pickle_with_row_keys(session, return_value)
     except (TypeError, AttributeError, pickle.PicklingError):
         return None
     session.commit()
     files = Path(tempfile.mkdtemp(prefix="kept-", dir=_storage().parent.parent))
     if _storage().exists():  # what has stored nothing yet has no folder
         shutil.copytree(_storage(), files, dirs_exist_ok=True)
-    _copies[key] = _Copy(_rows_of(session), files, dumped, named, _history.written)
+    _copies[key] = _CacheEntry(_snapshot_database(session), files, dumped, named, _history.written)
     session.commit()
     if len(_copies) > _MOST:
         _, oldest = _copies.popitem(last=False)
@@ -226,49 +230,58 @@ def _storage() -> Path:
     return folder
 
 
-def _put_back(session: Session, copy: _Copy) -> None:
+def _restore_entry(session: Session, copy: _CacheEntry) -> None:
     session.commit()
-    _fill(session, copy.rows)
+    _restore_database(session, copy.rows)
     session.commit()
     shutil.copytree(copy.files, _storage(), dirs_exist_ok=True)
     _history.written = copy.written
 
 
-def _answer(session: Session, copy: _Copy, given: Named) -> Any:
+def _load_return_value(session: Session, copy: _CacheEntry, argument_rows: Named) -> Any:
     session.expire_all()
-    found = {
+    rows_by_key = {
         (kind, inspect(row).identity): row
-        for kind in {**given, **copy.named}
-        for row in _named_rows(session, kind, given.get(kind, set()) | copy.named.get(kind, set()))
+        for kind in {**argument_rows, **copy.named}
+        for row in _load_rows_with_parents(
+            session, kind, argument_rows.get(kind, set()) | copy.named.get(kind, set())
+        )
     }
 
     class Unpickler(pickle.Unpickler):
-        def persistent_load(self, wanted: Any) -> Any:
-            return session if wanted == "session" else found[wanted]
+        def persistent_load(self, row_key: Any) -> Any:
+            return session if row_key == "session" else rows_by_key[row_key]
 
-    answer = Unpickler(io.BytesIO(copy.answer)).load()
+    return_value = Unpickler(io.BytesIO(copy.answer)).load()
     session.commit()  # as a session that has read holds SQLite's lock
-    return answer
+    return return_value
 
 
-def _named_rows(session: Session, kind: type[Any], keys: set[Any]) -> list[Any]:
+def _load_rows_with_parents(session: Session, kind: type[Any], keys: set[Any]) -> list[Any]:
     """Return rows with what they belong to, so that no thread of a test has to ask for it."""
     mapper = inspect(kind)
     if len(mapper.primary_key) > 1:
         return [session.get_one(kind, key) for key in keys]
-    above = [
-        one for one in mapper.relationships if one.direction is RelationshipDirection.MANYTOONE
+    parent_relationships = [
+        relationship
+        for relationship in mapper.relationships
+        if relationship.direction is RelationshipDirection.MANYTOONE
     ]
     return list(
         session.scalars(
             select(kind)
             .where(mapper.primary_key[0].in_([key[0] for key in keys]))
-            .options(*(joinedload(getattr(kind, one.key)) for one in above))
+            .options(
+                *(
+                    joinedload(getattr(kind, relationship.key))
+                    for relationship in parent_relationships
+                )
+            )
         ).unique()
     )
 
 
-def _rows_of(session: Session) -> Any:
+def _snapshot_database(session: Session) -> Any:
     raw: Any = session.connection().connection.driver_connection
     if isinstance(raw, sqlite3.Connection):
         session.commit()
@@ -288,7 +301,7 @@ def _rows_of(session: Session) -> Any:
         return copied, cursor.fetchall()
 
 
-def _fill(session: Session, rows: Any) -> None:
+def _restore_database(session: Session, rows: Any) -> None:
     connection = session.connection()
     raw: Any = connection.connection.driver_connection
     if isinstance(raw, sqlite3.Connection):

@@ -23,13 +23,13 @@ _PREFIXES = (
 )
 
 
-def saved(document) -> bytes:
+def to_docx_bytes(document) -> bytes:
     stream = BytesIO()
     document.save(stream)
     return stream.getvalue()
 
 
-def replaced(content: bytes, part: str, old: bytes, new: bytes) -> bytes:
+def replace_in_part(content: bytes, part: str, old: bytes, new: bytes) -> bytes:
     """The file with something else in one of its parts."""
     stream = BytesIO()
     with (
@@ -47,11 +47,11 @@ def add(paragraph, xml: str) -> None:
     paragraph._p.extend(parse_xml(f"<all {_PREFIXES}>{xml}</all>"))
 
 
-def field(code: str, shown: str) -> str:
+def field(code: str, display_text: str) -> str:
     return (
         f'<w:r><w:fldChar w:fldCharType="begin"/></w:r><w:r><w:instrText>{code[:4]}</w:instrText>'
         f"</w:r><w:r><w:instrText>{code[4:]}</w:instrText></w:r><w:r><w:fldChar w:fldCharType="
-        f'"separate"/></w:r><w:r><w:t>{shown}</w:t></w:r>'
+        f'"separate"/></w:r><w:r><w:t>{display_text}</w:t></w:r>'
         '<w:r><w:fldChar w:fldCharType="end"/></w:r>'
     )
 
@@ -107,18 +107,18 @@ def _box(text: str, place: tuple[float, float], size: tuple[float, float]) -> st
     )
 
 
-def floating() -> bytes:
+def build_floating_letterhead() -> bytes:
     """A logotype and text boxes that float, and fonts and colours from the theme."""
     document, page = _a4()
     key, _ = page.header.part.get_or_add_image(str(LOGOTYPE))
     add(page.header.paragraphs[0], _picture(f'r:embed="{key}"', (13, 1.2)))
     add(page.header.paragraphs[0], _box("Tillsammans för arbete och hälsa", (3, 1.4), (7, 1.2)))
     add(page.footer.paragraphs[0], _box("Storgatan 4, 900 00 Björkå", (3, 26.6), (16, 1.2)))
-    themed = replaced(saved(document), "word/theme/theme1.xml", b"4F81BD", b"A02060")
-    return replaced(themed, "word/theme/theme1.xml", b'"Cambria"', b'"Times New Roman"')
+    themed = replace_in_part(to_docx_bytes(document), "word/theme/theme1.xml", b"4F81BD", b"A02060")
+    return replace_in_part(themed, "word/theme/theme1.xml", b'"Cambria"', b'"Times New Roman"')
 
 
-def even_and_odd() -> bytes:
+def build_even_odd_letterhead() -> bytes:
     """Other headers on even pages, and a page number and a date of its own."""
     document, page = _a4()
     document.settings.odd_and_even_pages_header_footer = True
@@ -128,7 +128,7 @@ def even_and_odd() -> bytes:
     line = page.footer.paragraphs[0]
     line.text = "Box 12, 900 00 Björkå · Sida "
     add(line, f"{field('PAGE', '1')}<w:r><w:t> av </w:t></w:r>{field('NUMPAGES', '1')}")
-    return saved(document)
+    return to_docx_bytes(document)
 
 
 def without_header(*, logotype: bool = False) -> bytes:
@@ -138,10 +138,10 @@ def without_header(*, logotype: bool = False) -> bytes:
         document.add_picture(str(LOGOTYPE), width=Cm(4.5))
     run = document.add_paragraph().add_run("Hej Berit! Här kommer svaret på din fråga om budgeten.")
     run.font.name, run.font.size = "Times New Roman", Pt(12)
-    return saved(document)
+    return to_docx_bytes(document)
 
 
-def fetching() -> bytes:
+def build_letterhead_with_external_links() -> bytes:
     """A linked picture, a link, and fields that fetch when the file is opened."""
     document, page = _a4()
     part, line = page.header.part, page.header.paragraphs[0]
@@ -151,14 +151,14 @@ def fetching() -> bytes:
     add(line, f'<w:hyperlink r:id="{link}"><w:r><w:t>Vår webbplats </w:t></w:r></w:hyperlink>')
     add(line, field('INCLUDETEXT "G:/mallar/adress.docx"', "Storgatan"))
     add(line, '<w:fldSimple w:instr="FILENAME \\p"><w:r><w:t>G:/brev</w:t></w:r></w:fldSimple>')
-    return saved(document)
+    return to_docx_bytes(document)
 
 
 def as_dotx(content: bytes) -> bytes:
-    return replaced(content, "[Content_Types].xml", b"document.main", b"template.main")
+    return replace_in_part(content, "[Content_Types].xml", b"document.main", b"template.main")
 
 
 def in_landscape(template: bytes) -> bytes:
     """A template that the office has turned."""
     upright, lying = b'w:w="11906" w:h="16838"', b'w:w="16838" w:h="11906" w:orient="landscape"'
-    return replaced(template, "word/document.xml", upright, lying)
+    return replace_in_part(template, "word/document.xml", upright, lying)

@@ -53,26 +53,26 @@ def parse(html: str) -> tuple[Element, list[str]]:
     ]
 
 
-def quickly(html: str) -> Element:
+def parse_lenient(html: str) -> Element:
     """Parse an already linted page with the faster lxml parser."""
     return cast("Element", lxml.html.document_fromstring(html))
 
 
-def problems(html: str, *, resolves: Resolves, foreign_words: bool = False) -> list[str]:
+def list_problems(html: str, *, resolves: Resolves, foreign_words: bool = False) -> list[str]:
     """List every fault of a page; ``resolves(path, method)`` says whether a route answers."""
-    root, found = parse(html)
+    root, faults = parse(html)
     translated = any(link.get("hreflang") == "sv" for link in root.iter("a"))
     if root.get("lang") != "sv" and not (translated and root.get("lang")):
-        found.append("the page does not say lang=sv")
-    found += _headings(root)
-    found += _ids(root)
-    found += _labels(root)
-    found += _targets(root, resolves)
-    found += _inline(root)
-    found += _media(root)
-    found += _words(root, foreign_words=foreign_words)
-    found += _find_retired_labels(root)
-    return found
+        faults.append("the page does not say lang=sv")
+    faults += _check_headings(root)
+    faults += _check_ids(root)
+    faults += _check_labels(root)
+    faults += _check_targets(root, resolves)
+    faults += _check_inline_code(root)
+    faults += _check_images_and_tables(root)
+    faults += _check_wording(root, foreign_words=foreign_words)
+    faults += _find_retired_labels(root)
+    return faults
 
 
 def text_of(element: Element) -> str:
@@ -80,7 +80,7 @@ def text_of(element: Element) -> str:
     return " ".join(" ".join(element.itertext()).split())
 
 
-def _headings(root: Element) -> Iterator[str]:
+def _check_headings(root: Element) -> Iterator[str]:
     headings = [text_of(h) for h in root.iter("h1")]
     title = " ".join((root.findtext("head/title") or "").split())
     if len(headings) != 1:
@@ -93,7 +93,7 @@ def _headings(root: Element) -> Iterator[str]:
         yield f"the title {title!r} says the same twice"
 
 
-def _ids(root: Element) -> Iterator[str]:
+def _check_ids(root: Element) -> Iterator[str]:
     ids = Counter(e.get("id", "") for e in root.iter() if "id" in e.attrib)
     yield from (f"id {name!r} occurs {count} times" for name, count in ids.items() if count > 1)
     for element in root.iter():
@@ -108,7 +108,7 @@ def _ids(root: Element) -> Iterator[str]:
             yield f"a label points at {target!r}, which is not there"
 
 
-def _labels(root: Element) -> Iterator[str]:
+def _check_labels(root: Element) -> Iterator[str]:
     named = {e.get("for") for e in root.iter("label") if text_of(e)}
     wrapped = {
         inner for e in root.iter("label") if text_of(e) for inner in e.iter() if inner is not e
@@ -134,7 +134,7 @@ def _labels(root: Element) -> Iterator[str]:
             yield f"the link to {link.get('href')} has no text"
 
 
-def _targets(root: Element, resolves: Resolves) -> Iterator[str]:
+def _check_targets(root: Element, resolves: Resolves) -> Iterator[str]:
     for form in root.iter("form"):
         method = form.get("method", "get").upper()
         for button in [form, *form.iter("button"), *form.iter("input")]:
@@ -145,7 +145,7 @@ def _targets(root: Element, resolves: Resolves) -> Iterator[str]:
         if form.get("action", "").startswith("https://"):
             if has_token:
                 yield f"the form {form.get('action')!r} gives our CSRF token to another site"
-        elif method == "POST" and not has_token and not _in_nobodys_name(form):
+        elif method == "POST" and not has_token and not _is_anonymous_form(form):
             yield f"the form {form.get('action')!r} has no CSRF token"
     for link in root.iter("a"):
         href = link.get("href", "")
@@ -153,11 +153,11 @@ def _targets(root: Element, resolves: Resolves) -> Iterator[str]:
             yield f"the link {href} leads nowhere"
 
 
-def _in_nobodys_name(form: Element) -> bool:
+def _is_anonymous_form(form: Element) -> bool:
     return form.get("action", "").startswith("/svara/")
 
 
-def _inline(root: Element) -> Iterator[str]:
+def _check_inline_code(root: Element) -> Iterator[str]:
     for element in root.iter():
         if not isinstance(element.tag, str):
             continue
@@ -176,7 +176,7 @@ def _inline(root: Element) -> Iterator[str]:
             yield "a link runs script"
 
 
-def _media(root: Element) -> Iterator[str]:
+def _check_images_and_tables(root: Element) -> Iterator[str]:
     yield from (
         f"the picture {i.get('src')} has no alt" for i in root.iter("img") if "alt" not in i.attrib
     )
@@ -186,11 +186,14 @@ def _media(root: Element) -> Iterator[str]:
             yield "a table has no caption"
 
 
-def _words(root: Element, *, foreign_words: bool) -> Iterator[str]:
+def _check_wording(root: Element, *, foreign_words: bool) -> Iterator[str]:
     translated = {
-        text for one in root.iter() if one.get("lang", "sv") != "sv" for text in _visible(one)
+        text
+        for element in root.iter()
+        if element.get("lang", "sv") != "sv"
+        for text in _iter_visible_texts(element)
     }
-    for text in _visible(root):
+    for text in _iter_visible_texts(root):
         if _NONE.search(text):
             yield f"the text {text!r} shows an empty value as None"
         if not foreign_words and text not in translated and (english := _ENGLISH.search(text)):
@@ -213,7 +216,7 @@ def _find_retired_labels(element: Element, *, in_menu: bool = False) -> Iterator
         yield from _find_retired_labels(child, in_menu=in_menu or element.tag == "nav")
 
 
-def _visible(root: Element) -> Iterator[str]:
+def _iter_visible_texts(root: Element) -> Iterator[str]:
     """Yield texts that a person reads or hears, piece by piece."""
     for element in root.iter():
         if not isinstance(element.tag, str):

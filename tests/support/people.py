@@ -21,14 +21,14 @@ IN_BODY = {Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE, Role.MEMB
 
 def make_association(session: Session) -> Association:
     """Return the association, made when there is none."""
-    found = session.get(Association, 1)
-    if found is None:
-        found = Association(
+    association = session.get(Association, 1)
+    if association is None:
+        association = Association(
             name="Samordningsförbundet Älvbygden", organisation_number="222000-0000", town="Älvby"
         )
-        session.add(found)
+        session.add(association)
         session.flush()
-    return found
+    return association
 
 
 def make_person(session: Session, given_name: str = "Åsa", family_name: str = "Öberg") -> Person:
@@ -53,12 +53,12 @@ def make_user(session: Session, person: Person | None = None) -> User:
 
 def make_body(session: Session, kind: BodyKind) -> Body:
     """Return the first body of a kind, made when there is none."""
-    found = session.scalar(select(Body).where(Body.kind == kind).order_by(Body.id))
-    if found is None:
-        found = Body(name=f"Organ {kind}", kind=kind)
-        session.add(found)
+    body = session.scalar(select(Body).where(Body.kind == kind).order_by(Body.id))
+    if body is None:
+        body = Body(name=f"Organ {kind}", kind=kind)
+        session.add(body)
         session.flush()
-    return found
+    return body
 
 
 def next_position(session: Session) -> int:
@@ -100,20 +100,20 @@ def actor_of(session: Session, user: User) -> Actor:
     return Actor(user.id, user.person_id, user.person.name, valid)
 
 
-def sign_in(session: Session, client: FlaskClient, who: Role | User | Actor) -> Actor:
+def sign_in(session: Session, client: FlaskClient, role_or_user: Role | User | Actor) -> Actor:
     """Sign a browser in as a new person with a role, or as somebody who exists already."""
-    if isinstance(who, Role):
+    if isinstance(role_or_user, Role):
         user = make_user(session)
-        make_seat(session, user.person, who)
-    elif isinstance(who, Actor):
-        user = session.get_one(User, who.user_id)
+        make_seat(session, user.person, role_or_user)
+    elif isinstance(role_or_user, Actor):
+        user = session.get_one(User, role_or_user.user_id)
     else:
-        user = who
+        user = role_or_user
     token, now = kept.token(session), clock.now()
-    opened = LoginSession(
+    login_session = LoginSession(
         user=user, token_hash=hash_token(token), created_at=now, last_seen_at=now, user_agent="Prov"
     )
-    session.add(opened)
+    session.add(login_session)
     session.commit()
     with client.session_transaction() as cookie:
         cookie["_user_id"] = token

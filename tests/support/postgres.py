@@ -18,7 +18,7 @@ _MEMORY = Path("/dev/shm")  # files that lie there are never waited for
 _ROOM = 8 * 2**30
 
 
-def program(name: str) -> str | None:
+def find_program(name: str) -> str | None:
     """Return the path of one of PostgreSQL's programs, the newest version first."""
     if PATH_ONLY in os.environ:
         return shutil.which(name)
@@ -29,15 +29,15 @@ def program(name: str) -> str | None:
     return str(versions[-1]) if versions else shutil.which(name)
 
 
-def available() -> bool:
+def is_available() -> bool:
     """Say whether a cluster can be started here."""
-    return bool(program("initdb") and program("pg_ctl"))
+    return bool(find_program("initdb") and find_program("pg_ctl"))
 
 
 def make_run_directory() -> None:
     """Make the directory that all worker processes of this run share (called by the first)."""
     if RUN_DIRECTORY not in os.environ:
-        if "TMPDIR" not in os.environ and _suits(_MEMORY):
+        if "TMPDIR" not in os.environ and _is_usable_for_run(_MEMORY):
             tempfile.tempdir = os.environ["TMPDIR"] = str(_MEMORY)
         folder = Path(tempfile.mkdtemp(prefix="klubba-tests-"))
         folder.chmod(0o755)
@@ -46,7 +46,7 @@ def make_run_directory() -> None:
         (folder / "owner").write_text(str(os.getpid()))
 
 
-def _suits(folder: Path) -> bool:
+def _is_usable_for_run(folder: Path) -> bool:
     """Say whether a folder has room for a whole run, and lets tests run programs from it."""
     if not os.access(folder, os.W_OK):
         return False
@@ -76,7 +76,9 @@ def clear_run_directory() -> None:
         return
     folder = Path(os.environ[RUN_DIRECTORY])
     if (folder / "port").exists():
-        run_as_postgres(program("pg_ctl"), "-D", str(folder / "cluster"), "-m", "immediate", "stop")
+        run_as_postgres(
+            find_program("pg_ctl"), "-D", str(folder / "cluster"), "-m", "immediate", "stop"
+        )
     shutil.rmtree(folder, ignore_errors=True)
     del os.environ[RUN_DIRECTORY]
 
@@ -87,7 +89,7 @@ def _start(folder: Path) -> int:
     if os.geteuid() == 0:
         shutil.chown(cluster, "postgres", "postgres")
     run_as_postgres(
-        program("initdb"), "-D", str(cluster), "-U", "postgres", "-A", "trust",
+        find_program("initdb"), "-D", str(cluster), "-U", "postgres", "-A", "trust",
         "-E", "UTF8", "--locale=C.UTF-8", "--no-sync",
     )  # fmt: skip
     with socket.socket() as probe:
@@ -100,7 +102,7 @@ def _start(folder: Path) -> int:
     )
     log = cluster / "server.log"
     run_as_postgres(
-        program("pg_ctl"), "-D", str(cluster), "-l", str(log), "-w", "-t", "60", "-o", options,
+        find_program("pg_ctl"), "-D", str(cluster), "-l", str(log), "-w", "-t", "60", "-o", options,
         "start",
     )  # fmt: skip
     return port
@@ -110,9 +112,9 @@ def run_as_postgres(*command: str | None) -> None:
     # PostgreSQL refuses to run as root.
     prefix = ["runuser", "-u", "postgres", "--"] if os.geteuid() == 0 else []
     arguments = [*prefix, *(part for part in command if part)]
-    done = subprocess.run(
+    process = subprocess.run(
         arguments, check=False, cwd="/", stdout=subprocess.DEVNULL, stderr=subprocess.PIPE
     )
-    if done.returncode:
+    if process.returncode:
         time.sleep(0.1)
-        raise RuntimeError(f"{arguments}: {done.stderr.decode()}")
+        raise RuntimeError(f"{arguments}: {process.stderr.decode()}")

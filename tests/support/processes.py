@@ -43,7 +43,7 @@ class Process:
     ) -> None:
         self.args = (program, *args)
         self._fork = _forks.Process(
-            target=_become, args=(program, args, dict(env), cwd, (stdout, stderr))
+            target=_run_in_fork, args=(program, args, dict(env), cwd, (stdout, stderr))
         )
         self._fork.start()
         assert self._fork.pid is not None
@@ -70,9 +70,9 @@ class Process:
 
 
 @contextmanager
-def running(program: Program, *args: Any, **how: Any) -> Iterator[Process]:
+def running(program: Program, *args: Any, **options: Any) -> Iterator[Process]:
     """Start a program that never outlives the block."""
-    process = Process(program, *args, **how)
+    process = Process(program, *args, **options)
     try:
         yield process
     finally:
@@ -80,16 +80,16 @@ def running(program: Program, *args: Any, **how: Any) -> Iterator[Process]:
         process.wait()
 
 
-def run(program: Program, *args: Any, **how: Any) -> CompletedProcess[str]:
+def run(program: Program, *args: Any, **options: Any) -> CompletedProcess[str]:
     """Run a program to completion and return its exit status and output."""
     with tempfile.TemporaryDirectory() as folder:
         stdout, stderr = Path(folder, "stdout"), Path(folder, "stderr")
-        with running(program, *args, stdout=stdout, stderr=stderr, **how) as process:
+        with running(program, *args, stdout=stdout, stderr=stderr, **options) as process:
             status = process.wait()
         return CompletedProcess(str(process.args), status, stdout.read_text(), stderr.read_text())
 
 
-def _become(
+def _run_in_fork(
     program: Program,
     args: tuple[Any, ...],
     env: dict[str, str],

@@ -11,16 +11,16 @@ _NOBODY = 65534
 
 
 @contextmanager
-def closed(path: Path) -> Iterator[None]:
+def made_unreadable(path: Path) -> Iterator[None]:
     """Make a path unreadable inside the block; root switches to the user nobody meanwhile."""
-    before = path.stat().st_mode
+    original_mode = path.stat().st_mode
     path.chmod(0)
-    root = os.geteuid() == 0
-    if root:
+    is_root = os.geteuid() == 0
+    if is_root:
         os.seteuid(_NOBODY)
     try:
         yield
     finally:
-        if root:
+        if is_root:
             os.seteuid(0)
-        path.chmod(before)
+        path.chmod(original_mode)

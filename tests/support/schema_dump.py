@@ -33,14 +33,16 @@ def dump(connection: Connection) -> list[str]:
     lines: list[str] = []
     if connection.dialect.name == "postgresql":
         for query in _PG:
-            lines += [_unrestored(str(row[0])) for row in connection.execute(text(query))]
+            lines += [_normalize_arrays(str(row[0])) for row in connection.execute(text(query))]
     else:
         for kind, name, sql in connection.execute(text(_SQLITE)):
-            lines += _table(name, sql) if kind == "table" else [_plain(sql)]
+            lines += (
+                _split_table_definition(name, sql) if kind == "table" else [_normalize_sql(sql)]
+            )
     return sorted(line for line in lines if _ALEMBIC not in line)
 
 
-def _unrestored(line: str) -> str:
+def _normalize_arrays(line: str) -> str:
     """Normalize text array literals, which pg_restore spells differently."""
     line = re.sub(r"::(character varying|text)(\[\])?", "", line)
     for wrapped in (r"\(('[^']*')\)", *2 * [r"\((ARRAY\[[^]]*\])\)"]):
@@ -48,17 +50,17 @@ def _unrestored(line: str) -> str:
     return line
 
 
-def _plain(sql: str) -> str:
+def _normalize_sql(sql: str) -> str:
     return re.sub(r"\s+", " ", sql.replace('"', "")).strip()
 
 
-def _table(name: str, sql: str) -> list[str]:
+def _split_table_definition(name: str, sql: str) -> list[str]:
     """Split CREATE TABLE at its top commas: columns and constraints, in any order."""
-    body = _plain(sql[sql.index("(") + 1 : sql.rindex(")")])
+    body = _normalize_sql(sql[sql.index("(") + 1 : sql.rindex(")")])
     parts, depth, start = [], 0, 0
-    for at, sign in enumerate(body):
-        depth += (sign == "(") - (sign == ")")
-        if sign == "," and depth == 0:
-            parts.append(body[start:at])
-            start = at + 1
+    for index, character in enumerate(body):
+        depth += (character == "(") - (character == ")")
+        if character == "," and depth == 0:
+            parts.append(body[start:index])
+            start = index + 1
     return [f"{name}: {part.strip()}" for part in [*parts, body[start:]]]

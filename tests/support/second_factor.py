@@ -20,15 +20,15 @@ SECRET = "KLUBBAPROVETKLUBBAPROVETKLUBBA22"
 def enrol(session: Session, user: User | int, secret: str = SECRET) -> Totp:
     """Give a login an authenticator app that has shown a first code, unless it has one."""
     user_id = user if isinstance(user, int) else user.id
-    found = session.scalar(select(Totp).where(Totp.user_id == user_id))
-    if found is None:
+    totp = session.scalar(select(Totp).where(Totp.user_id == user_id))
+    if totp is None:
         now = clock.now()
-        found = Totp(
+        totp = Totp(
             user_id=user_id, secret=encrypt_secret(secret), created_at=now, confirmed_at=now
         )
-        session.add(found)
+        session.add(totp)
         session.flush()
-    return found
+    return totp
 
 
 def code_for(session: Session, user: User | int) -> str:
@@ -39,6 +39,6 @@ def code_for(session: Session, user: User | int) -> str:
     return compute_totp_code(decrypt_secret(totp.secret), compute_totp_counter(clock.now()))
 
 
-def strong(session: Session, user: User | int, password: str) -> dict[str, str]:
+def build_signing_credentials(session: Session, user: User | int, password: str) -> dict[str, str]:
     """Return password and code, as a signing form sends them."""
     return {"password": password, "code": code_for(session, user)}

@@ -41,7 +41,7 @@ _PEM, _DER = serialization.Encoding.PEM, serialization.Encoding.DER
 _PLAIN = serialization.NoEncryption()
 
 
-def _apart(work: Callable[[], R]) -> R:
+def _run_in_thread(work: Callable[[], R]) -> R:
     """Run the function in a new thread, as Playwright may have an event loop in this one."""
     with ThreadPoolExecutor(1) as pool:
         return pool.submit(work).result()
@@ -53,7 +53,7 @@ class Authority:
     def __init__(self, name: str = "Provutfärdaren") -> None:
         self.key = ec.generate_private_key(ec.SECP256R1())
         self.name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
-        usage = _usage(key_cert_sign=True, crl_sign=True)
+        usage = _build_key_usage(key_cert_sign=True, crl_sign=True)
         builder = _builder(self.name, self.name, self.key.public_key(), FROM, TO)
         builder = builder.add_extension(
             x509.BasicConstraints(ca=True, path_length=0), critical=True
@@ -68,19 +68,19 @@ class Authority:
     ) -> tuple[ec.EllipticCurvePrivateKey, x509.Certificate]:
         """Return a key and the certificate of a person or a service."""
         key = ec.generate_private_key(ec.SECP256R1())
-        given, _, surname = name.rpartition(" ")
+        given_name, _, surname = name.rpartition(" ")
         subject = x509.Name(
             [
                 x509.NameAttribute(NameOID.COMMON_NAME, name),
-                x509.NameAttribute(NameOID.GIVEN_NAME, given or name),
+                x509.NameAttribute(NameOID.GIVEN_NAME, given_name or name),
                 x509.NameAttribute(NameOID.SURNAME, surname),
                 x509.NameAttribute(NameOID.SERIAL_NUMBER, "PNOSE-ett prov"),
             ]
         )
-        usage = _usage(digital_signature=True, content_commitment=True)
+        usage = _build_key_usage(digital_signature=True, content_commitment=True)
         builder = _builder(subject, self.name, key.public_key(), since, until)
-        made = builder.add_extension(usage, critical=True).sign(self.key, SHA256())
-        return key, made
+        certificate = builder.add_extension(usage, critical=True).sign(self.key, SHA256())
+        return key, certificate
 
     def signer(self, name: str, **values: datetime) -> signers.SimpleSigner:
         """Return what pyHanko signs with, for a person."""
@@ -95,12 +95,12 @@ class Authority:
         )
 
 
-def _usage(**wanted: bool) -> x509.KeyUsage:
+def _build_key_usage(**flags: bool) -> x509.KeyUsage:
     names = (
         "digital_signature content_commitment key_encipherment data_encipherment key_agreement "
         "key_cert_sign crl_sign encipher_only decipher_only"
     )
-    return x509.KeyUsage(**{name: wanted.get(name, False) for name in names.split()})
+    return x509.KeyUsage(**{name: flags.get(name, False) for name in names.split()})
 
 
 def _builder(subject, issuer, key, since, until) -> x509.CertificateBuilder:
@@ -118,41 +118,46 @@ def _builder(subject, issuer, key, since, until) -> x509.CertificateBuilder:
 def write_pem(folder: Path, name: str, authority: Authority) -> tuple[Path, Path]:
     """Write a key and a certificate that the authority issues, and return where they are."""
     key, certificate = authority.issue(name)
-    own, cert = folder / "own-key.pem", folder / "own.pem"
-    own.write_bytes(key.private_bytes(_PEM, serialization.PrivateFormat.PKCS8, _PLAIN))
-    cert.write_bytes(certificate.public_bytes(_PEM))
-    return own, cert
+    key_file, cert_file = folder / "own-key.pem", folder / "own.pem"
+    key_file.write_bytes(key.private_bytes(_PEM, serialization.PrivateFormat.PKCS8, _PLAIN))
+    cert_file.write_bytes(certificate.public_bytes(_PEM))
+    return key_file, cert_file
 
 
-def over_digest(signer: signers.SimpleSigner, digest: bytes) -> bytes:
+def create_detached_signature(signer: signers.SimpleSigner, digest: bytes) -> bytes:
     """Return a detached signature over a digest; nobody needs the document for it."""
-    return _apart(lambda: asyncio.run(signer.async_sign(digest, "sha256"))).dump()
+    return _run_in_thread(lambda: asyncio.run(signer.async_sign(digest, "sha256"))).dump()
 
 
 class RemoteService:
     """Reads the form that a person's browser brings, and makes the form that it takes back."""
 
-    def __init__(self, people: Authority, own: Authority | None = None) -> None:
+    def __init__(self, people: Authority, service_authority: Authority | None = None) -> None:
         self.people = people
-        self.own = own or Authority("Underskriftstjänsten")
+        self.own = service_authority or Authority("Underskriftstjänsten")
         self.seal = self.own.signer("Underskriftstjänsten AB")
 
     def answer(self, form, at, *, name="", signer=None, seal=None, sign_digest=None, **changed):
         """Build the response form; ``changed`` overrides payload fields, the rest the signing."""
-        asked = json.loads(b64decode(form["request"]))
-        digest = bytes.fromhex(sign_digest or asked["digest"]["value"])
-        by = signer or self.people.signer(name or asked["signer"]["name"])
-        told = {
-            "request": asked["request"],
+        request = json.loads(b64decode(form["request"]))
+        digest = bytes.fromhex(sign_digest or request["digest"]["value"])
+        person_signer = signer or self.people.signer(name or request["signer"]["name"])
+        payload = {
+            "request": request["request"],
             "status": "signed",
             "issuedAt": at.isoformat(),
-            "digest": asked["digest"],
-            "signature": b64encode(over_digest(by, digest)).decode(),
+            "digest": request["digest"],
+            "signature": b64encode(create_detached_signature(person_signer, digest)).decode(),
             **changed,
         }
-        content = json.dumps(told).encode()
-        own = over_digest(seal or self.seal, hashlib.sha256(content).digest())
-        return {"response": b64encode(content).decode(), "signature": b64encode(own).decode()}
+        content = json.dumps(payload).encode()
+        service_signature = create_detached_signature(
+            seal or self.seal, hashlib.sha256(content).digest()
+        )
+        return {
+            "response": b64encode(content).decode(),
+            "signature": b64encode(service_signature).decode(),
+        }
 
 
 def small_pdf(text: str = "Protokoll") -> bytes:
@@ -180,15 +185,17 @@ class UploadService:
 
     def sign(self, reference: str, *names: str, content: bytes | None = None, **values) -> None:
         """Have people sign, one after the other."""
-        kept = self.documents[reference]
-        out = content or b64decode(kept["content"])
+        document = self.documents[reference]
+        pdf = content or b64decode(document["content"])
         for number, name in enumerate(names, 1):
             metadata = signers.PdfSignatureMetadata(field_name=f"Underskrift{number}")
-            writer = IncrementalPdfFileWriter(BytesIO(out))
+            writer = IncrementalPdfFileWriter(BytesIO(pdf))
             signer = self.people.signer(name, **values)
-            made = _apart(partial(signers.sign_pdf, writer, metadata, signer=signer))
-            out = made.getvalue()
-        kept["signed"], kept["status"] = out, "signed"
+            signed_stream = _run_in_thread(
+                partial(signers.sign_pdf, writer, metadata, signer=signer)
+            )
+            pdf = signed_stream.getvalue()
+        document["signed"], document["status"] = pdf, "signed"
 
     def always_links(self, people: list[str], link: str) -> None:
         """Answer everything with the same link for each."""
@@ -216,16 +223,16 @@ class UploadService:
             return (self.status if self.status != 200 else 401), b""
         reference, _, rest = path.removeprefix("/api/documents/").partition("/")
         if method == "PUT":
-            told = json.loads(body)
-            kept = self.documents.setdefault(reference, {**told, "status": "waiting"})
+            payload = json.loads(body)
+            document = self.documents.setdefault(reference, {**payload, "status": "waiting"})
             links = [
-                {"id": s["id"], "link": f"{self.address}/s/{s['id']}"} for s in kept["signers"]
+                {"id": s["id"], "link": f"{self.address}/s/{s['id']}"} for s in document["signers"]
             ]
             return 200, json.dumps({"signers": links}).encode()
-        kept = self.documents[reference]
+        document = self.documents[reference]
         if rest == "signed":
-            return 200, kept["signed"]
-        return 200, json.dumps({k: kept.get(k, "") for k in ("status", "message")}).encode()
+            return 200, document["signed"]
+        return 200, json.dumps({k: document.get(k, "") for k in ("status", "message")}).encode()
 
 
 @contextmanager

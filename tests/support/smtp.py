@@ -77,8 +77,10 @@ class Postbox:
 
     async def auth_XOAUTH2(self, server: Any, args: list[str]) -> AuthResult:
         """Let in who shows one of the tokens for the one mailbox (Microsoft's XOAUTH2)."""
-        shown = b64decode(args[1]).decode()
-        if shown in {f"user=klubba@klubba.se\x01auth=Bearer {one}\x01\x01" for one in self.tokens}:
+        auth_string = b64decode(args[1]).decode()
+        if auth_string in {
+            f"user=klubba@klubba.se\x01auth=Bearer {token}\x01\x01" for token in self.tokens
+        }:
             return AuthResult(success=True)
         await server.challenge_auth("eyJzdGF0dXMiOiI0MDEifQ==", encode_to_b64=False)
         return AuthResult(success=False, handled=False)
@@ -100,10 +102,10 @@ class Postbox:
         return self.answer
 
     def check_login(
-        self, _server: Any, _session: Any, _envelope: Any, _mechanism: str, given: Any
+        self, _server: Any, _session: Any, _envelope: Any, _mechanism: str, credentials: Any
     ) -> AuthResult:
         """Record the login attempt, and accept only the configured credentials."""
-        self.logins.append((given.login, given.password))
+        self.logins.append((credentials.login, credentials.password))
         return AuthResult(success=self.logins[-1] == self.login, handled=False)
 
     @property
@@ -141,7 +143,7 @@ def _free_port() -> int:
 
 
 @contextmanager
-def silent() -> Iterator[int]:
+def silent_server() -> Iterator[int]:
     """Give the port of a server that takes every connection and never says a word."""
     with socket.socket() as listening:
         listening.bind((HOST, 0))
@@ -149,7 +151,9 @@ def silent() -> Iterator[int]:
         yield int(listening.getsockname()[1])
 
 
-def settings_to(app: Flask, box: Postbox, security: str = "starttls", **values: Any) -> Settings:
+def build_smtp_settings(
+    app: Flask, box: Postbox, security: str = "starttls", **values: Any
+) -> Settings:
     """Return the application's settings with this server for its mail."""
     return replace(
         app.extensions["settings"],

@@ -13,7 +13,7 @@ from pathlib import Path
 from sqlalchemy import NullPool, create_engine, text
 
 from tests.support import postgres
-from tests.support.postgres import program, run_as_postgres
+from tests.support.postgres import find_program, run_as_postgres
 
 _SETTINGS = """
 listen_addresses = '127.0.0.1'
@@ -40,14 +40,14 @@ class Pair:
 
     def start(self) -> None:
         run_as_postgres(
-            program("initdb"), "-D", str(self._primary), "-U", "postgres", "-A", "trust",
+            find_program("initdb"), "-D", str(self._primary), "-U", "postgres", "-A", "trust",
             "-E", "UTF8", "--locale=C.UTF-8", "--no-sync",
         )  # fmt: skip
         with (self._primary / "postgresql.conf").open("a") as file:
             file.write(_SETTINGS)
         self._start(self._primary, self._ports[0])
         run_as_postgres(
-            program("pg_basebackup"), "-D", str(self._standby), "-h", "127.0.0.1",
+            find_program("pg_basebackup"), "-D", str(self._standby), "-h", "127.0.0.1",
             "-p", str(self._ports[0]), "-U", "postgres", "-R", "--checkpoint=fast", "--no-sync",
         )  # fmt: skip
         self._start(self._standby, self._ports[1])
@@ -61,7 +61,7 @@ class Pair:
         self._stop(self._primary)
 
     def promote_standby(self) -> None:
-        run_as_postgres(program("pg_ctl"), "-D", str(self._standby), "-w", "promote")
+        run_as_postgres(find_program("pg_ctl"), "-D", str(self._standby), "-w", "promote")
 
     def stop(self) -> None:
         for cluster in (self._standby, self._primary):
@@ -70,10 +70,12 @@ class Pair:
 
     def _start(self, cluster: Path, port: int) -> None:
         log = str(cluster.with_suffix(".log"))
-        run_as_postgres(program("pg_ctl"), "-D", str(cluster), "-l", log, f"-o-p {port}", "start")
+        run_as_postgres(
+            find_program("pg_ctl"), "-D", str(cluster), "-l", log, f"-o-p {port}", "start"
+        )
 
     def _stop(self, cluster: Path) -> None:
-        run_as_postgres(program("pg_ctl"), "-D", str(cluster), "-m", "immediate", "stop")
+        run_as_postgres(find_program("pg_ctl"), "-D", str(cluster), "-m", "immediate", "stop")
 
 
 @contextmanager

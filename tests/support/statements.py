@@ -12,16 +12,16 @@ _HOUSEKEEPING = ("BEGIN", "COMMIT", "ROLLBACK", "PRAGMA", "SAVEPOINT", "RELEASE"
 
 
 @contextmanager
-def counted(engine: Engine) -> Iterator[list[str]]:
+def record_statements(engine: Engine) -> Iterator[list[str]]:
     """Give a list that fills with every statement sent inside the block, housekeeping left out."""
-    seen: list[str] = []
+    statements: list[str] = []
 
     def note(_connection: Any, _cursor: Any, statement: str, *_rest: Any) -> None:
         if not statement.lstrip().upper().startswith(_HOUSEKEEPING):
-            seen.append(statement)
+            statements.append(statement)
 
     event.listen(engine, "before_cursor_execute", note)
     try:
-        yield seen
+        yield statements
     finally:
         event.remove(engine, "before_cursor_execute", note)

@@ -32,13 +32,13 @@ def execute(session: Session, statement: str, **values: Any) -> None:
 
 def change_a_byte(sha256: str) -> None:
     """Change the last byte of a stored file on the disk."""
-    path = stored(sha256)
+    path = get_stored_path(sha256)
     content = bytearray(path.read_bytes())
     content[-1] ^= 1
     path.write_bytes(content)
 
 
-def stored(sha256: str) -> Path:
+def get_stored_path(sha256: str) -> Path:
     """Return the path of a stored file on the disk."""
     folder: Path = current_app.extensions["settings"].storage_dir
     return folder / sha256[:2] / sha256

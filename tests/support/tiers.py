@@ -83,7 +83,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 def _is_installed(marker: str) -> bool:
     if marker == "postgres":
-        return postgres.available()
+        return postgres.is_available()
     if marker == "s3":
         return s3.find_program() is not None
     if marker == "oidc" and not oidc_provider.is_installed():

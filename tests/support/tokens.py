@@ -18,7 +18,7 @@ SECRET = "hemligt & väl förvarat"
 
 
 @dataclass
-class TokenOffice:
+class TokenServer:
     """The token server's settings and behaviour, and the requests it has received."""
 
     settings: OAuthSettings
@@ -28,7 +28,7 @@ class TokenOffice:
 
 
 @contextmanager
-def giving_tokens(box: Postbox) -> Iterator[TokenOffice]:
+def running_token_server(box: Postbox) -> Iterator[TokenServer]:
     """Run a token server whose tokens the mail server ``box`` accepts."""
 
     class Counter(BaseHTTPRequestHandler):
@@ -38,12 +38,13 @@ def giving_tokens(box: Postbox) -> Iterator[TokenOffice]:
             """Issue a token if the client secret is correct."""
             length = int(self.headers["Content-Length"])
             form = {
-                name: one for name, (one,) in parse_qs(self.rfile.read(length).decode()).items()
+                name: field_value
+                for name, (field_value,) in parse_qs(self.rfile.read(length).decode()).items()
             }
             office.asked.append(form)
             if office.refusal or form["client_secret"] != SECRET:
-                told = office.refusal or "AADSTS7000215: Invalid client secret provided."
-                self._answer(401, {"error": "invalid_client", "error_description": told})
+                description = office.refusal or "AADSTS7000215: Invalid client secret provided."
+                self._answer(401, {"error": "invalid_client", "error_description": description})
                 return
             token = f"token-{len(office.asked)}"
             box.tokens.add(token)
@@ -64,7 +65,7 @@ def giving_tokens(box: Postbox) -> Iterator[TokenOffice]:
     box.authority.issue_cert(HOST).configure_cert(context)
     server.socket = context.wrap_socket(server.socket, server_side=True)
     address = f"https://{HOST}:{server.server_port}/token"
-    office = TokenOffice(OAuthSettings(client_id="klubba", client_secret=SECRET, token_url=address))
+    office = TokenServer(OAuthSettings(client_id="klubba", client_secret=SECRET, token_url=address))
     serving = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01})
     serving.start()
     try:

@@ -240,21 +240,21 @@ class Walker:
         if page.status_code == _SERVER_ERROR:
             self._add_server_error(f"{description} (at {address})")
         elif page.mimetype == "text/html" and not page.location and isinstance(page, Page):
-            self._read(visitor, address, page)
+            self._collect_links_and_forms(visitor, address, page)
         return status
 
     def _add_server_error(self, description: str) -> None:
         error = self._log.error
         frames = traceback.extract_tb(error.__traceback__) if error else []
-        own = [frame for frame in frames if "site-packages" not in frame.filename][-5:]
-        place = f"{own[-1].filename}:{own[-1].lineno}" if own else description
-        details = f"{description}\n{''.join(traceback.format_list(own))}{error!r}"
+        app_frames = [frame for frame in frames if "site-packages" not in frame.filename][-5:]
+        place = f"{app_frames[-1].filename}:{app_frames[-1].lineno}" if app_frames else description
+        details = f"{description}\n{''.join(traceback.format_list(app_frames))}{error!r}"
         self._add_fault(f"500 {type(error).__name__} at {place}", details)
 
     def _add_fault(self, title: str, details: str) -> None:
         self.report.faults.setdefault(title, f"step {self.report.steps}, {details}")
 
-    def _read(self, visitor: _Visitor, address: str, page: Page) -> None:
+    def _collect_links_and_forms(self, visitor: _Visitor, address: str, page: Page) -> None:
         for link in page.tree.iter("a"):
             self._add_link(visitor, link.get("href", "").partition("#")[0])
         for form in page.tree.iter("form"):

@@ -24,31 +24,31 @@ REFUSED = (
 HELD_BACK = "post.example tar inte emot förbindelser på port 587. Kontrollera SMTP_HOST."
 
 
-def summoned(session: Session) -> None:
+def load_sent_summons(session: Session) -> None:
     """Load a summons whose e-mails cover every delivery status."""
     world = create_world(session)
     make.send_summons(session, world, make.create_meeting(session, world))
-    letters = session.scalars(select(OutboxMessage).order_by(OutboxMessage.id)).all()
+    emails = session.scalars(select(OutboxMessage).order_by(OutboxMessage.id)).all()
     now = kernel_clock.now()
-    for letter in letters[:6]:
-        letter.sent_at = now
-    letters[5].last_error = SAVED_AS_FILE_NOTE
-    letters[6].last_error = OUTAGE_PREFIX + HELD_BACK
-    letters[7].failed_at, letters[7].last_error = now, REFUSED
-    letters[8].failed_at, letters[8].last_error = now, UNCERTAIN_NOTE
+    for email in emails[:6]:
+        email.sent_at = now
+    emails[5].last_error = SAVED_AS_FILE_NOTE
+    emails[6].last_error = OUTAGE_PREFIX + HELD_BACK
+    emails[7].failed_at, emails[7].last_error = now, REFUSED
+    emails[8].failed_at, emails[8].last_error = now, UNCERTAIN_NOTE
 
 
-def test_the_office_corrects_an_address_and_sends_the_letter_again(
+def test_office_corrects_an_address_and_resends_the_email(
     open_house: Callable[..., House], enter: Callable[..., Any], clock: Any
 ) -> None:
-    office = open_house(summoned).visitor()
+    office = open_house(load_sent_summons).visitor()
     enter(office.page, Role.DIRECTOR)
     office.goto("/sammantraden/2017-02-24/kallelse", "Kallelsen")
     expect(office.page.get_by_text("5 av 12 meddelanden har gått iväg")).to_be_visible()
     office.link("Skicka igen", "E-post som inte kom fram")
     row = office.page.get_by_role("listitem").filter(has_text="känner inte adressen")
     row.get_by_role("link", name="Rätta adressen").click()
-    office.arrive()
+    office.wait_for_page()
     office.fill("E-postadress", "ny.adress@alvbygden.example")
     office.press("Spara")
     office.goto("/oversikt")

@@ -9,7 +9,7 @@ import pytest
 
 from app.devtools.seed_people import PASSWORD as HELENAS
 from tests.browser import acts
-from tests.browser.acts import House, Visitor, association_only
+from tests.browser.acts import House, Visitor, load_association_only
 from tests.conftest import Clock
 
 OpenHouse = Callable[..., House]
@@ -17,7 +17,7 @@ PASSWORD = "sju blåa båtar gungar"
 WITH_AND_WITHOUT_SCRIPTS = pytest.mark.parametrize("scripts", [True, False])
 
 
-def nothing(_session: object) -> None:
+def load_nothing(_session: object) -> None:
     """Leave the database empty."""
 
 
@@ -25,7 +25,7 @@ def nothing(_session: object) -> None:
 def test_an_empty_installation_becomes_an_association(
     open_house: OpenHouse, clock: Clock, scripts: bool
 ) -> None:
-    visitor = open_house(nothing, scripts=scripts).visitor()
+    visitor = open_house(load_nothing, scripts=scripts).visitor()
     visitor.goto("/", "Kom igång med Klubba")
     visitor.link("Börja", "Förbundet")
     visitor.press("Spara och fortsätt", "Förbundet")
@@ -64,7 +64,7 @@ def choose_password(visitor: Visitor, label: str, password: str) -> None:
 def test_a_new_person_gets_a_login_by_a_link_that_works_once(
     open_house: OpenHouse, clock: Clock, scripts: bool
 ) -> None:
-    house = open_house(association_only, scripts=scripts)
+    house = open_house(load_association_only, scripts=scripts)
     office = house.visitor("helena")
     office.goto("/forbundet/personer/ny", "Lägg till en person")
     office.fill("Förnamn", "Eva")
@@ -86,10 +86,10 @@ def test_a_new_person_gets_a_login_by_a_link_that_works_once(
 
 
 @WITH_AND_WITHOUT_SCRIPTS
-def test_a_login_that_lapses_while_one_writes_loses_nothing(
+def test_form_input_survives_an_expired_session(
     open_house: OpenHouse, clock: Clock, scripts: bool
 ) -> None:
-    office = open_house(association_only, scripts=scripts).visitor("helena")
+    office = open_house(load_association_only, scripts=scripts).visitor("helena")
     office.goto("/forbundet/personer/ny", "Lägg till en person")
     office.fill("Förnamn", "Eva")
     office.fill("Efternamn", "Ek")

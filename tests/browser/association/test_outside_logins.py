@@ -16,37 +16,39 @@ from tests.support.oidc_provider import configured
 CHAIR, DIRECTOR = "bo.almqvist@alvbygden.example", "maj.lindell@alvbygden.example"
 
 
-def frozen_minutes(session):
-    cycle.frozen(session, create_world(session))
+def load_frozen_minutes(session):
+    cycle.create_frozen_minutes(session, create_world(session))
 
 
-def authenticate(visitor, button, heading, shown="Legitimering"):
+def authenticate(visitor, button, heading, provider_text="Legitimering"):
     """Authenticate at the e-ID provider; without scripts the return needs a button press."""
     page = visitor.page
     page.get_by_role("button", name=button).click()
     expect(page.locator("body", has=page.get_by_text("Legitimering", exact=True))).to_contain_text(
-        shown
+        provider_text
     )
     page.get_by_role("button", name="Legitimera").click()
     if not visitor.scripted:
-        visitor.arrive("Slutför legitimeringen")
+        visitor.wait_for_page("Slutför legitimeringen")
         page.get_by_role("button", name="Slutför").click()
     expect(page.get_by_role("heading", level=1)).to_contain_text(heading)
-    visitor.arrive()
+    visitor.wait_for_page()
 
 
 @pytest.mark.oidc
-def test_the_chair_binds_logs_in_and_signs(app, open_house, oidc_process, clock):
+def test_chair_links_an_eid_logs_in_and_signs(app, open_house, oidc_process, clock):
     clock.stop(cycle.AFTERNOON)
-    house = open_house(frozen_minutes)
+    house = open_house(load_frozen_minutes)
     # The provider is at 127.0.0.1, so this is another site, as SameSite counts.
     house.address = house.address.replace("127.0.0.1", "localhost")
     with app.app_context(), db.new_transaction() as session:
         user = queries.find_user_by_email(session, CHAIR)
         user.password_hash = None
         link = services.invite(session, actor=None, person_id=user.person_id, email=CHAIR)
-        other = queries.find_user_by_email(session, DIRECTOR)
-        other_link = services.invite(session, actor=None, person_id=other.person_id, email=DIRECTOR)
+        director = queries.find_user_by_email(session, DIRECTOR)
+        other_link = services.invite(
+            session, actor=None, person_id=director.person_id, email=DIRECTOR
+        )
     with configured(app, oidc_process, base_url=house.address):
         oidc_process.set_scene(sub="bo", name="Bosse Almkvist")
         house.scripts = False
@@ -70,7 +72,9 @@ def test_the_chair_binds_logs_in_and_signs(app, open_house, oidc_process, clock)
         chair = house.visitor(width=320)
         chair.goto("/sammantraden/2016-11-18/justering", "Logga in")
         authenticate(chair, "Logga in med BankID", "Justering")
-        authenticate(chair, "Justera protokollet", "rotokoll", shown="Jag justerar protokollet")
+        authenticate(
+            chair, "Justera protokollet", "rotokoll", provider_text="Jag justerar protokollet"
+        )
         chair.told("Du har justerat protokollet")
         chair.goto("/mitt-konto", "Mitt konto")
 

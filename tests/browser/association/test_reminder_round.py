@@ -22,35 +22,37 @@ PASTE = """(field, text) => {
 }"""
 
 
-def two_are_late(session):
+def load_two_late_reports(session):
     """Create three initiatives, of which only the last has reported."""
     office = cycle.office(create_world(session))
-    for name, given in {"Bryggan": "Alva", "Steget": "Bo", "Lotsen": "Cia"}.items():
-        person = create_person(session, f"{given} Lund", email=f"{given.lower()}@insats.example")
+    for name, first_name in {"Bryggan": "Alva", "Steget": "Bo", "Lotsen": "Cia"}.items():
+        person = create_person(
+            session, f"{first_name} Lund", email=f"{first_name.lower()}@insats.example"
+        )
         create_seat(session, person, Role.APPLICANT)
         create_login(session, person)
-        found = create_initiative(session, office, name, owner=person)
-    send_report(session, office, found, accept=True)
+        initiative = create_initiative(session, office, name, owner=person)
+    send_report(session, office, initiative, accept=True)
 
 
-def test_the_reminder_round(app, live_server, open_page, enter, axe, clock):
+def test_reminded_owner_reports_and_office_accepts(app, live_server, open_page, enter, axe, clock):
     clock.stop("2017-08-17T10:00")
-    address = live_server(two_are_late)
-    office = open_page(address)
+    base_url = live_server(load_two_late_reports)
+    office = open_page(base_url)
     enter(office, Role.DIRECTOR)
     office.goto("/rapporter")
     axe(office)
     office.get_by_role("button", name="Påminn om alla 2").click()
     expect(office.get_by_text("Påmind i dag")).to_have_count(2)
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        sent = session.scalars(
+        emails = session.scalars(
             select(OutboxMessage).where(OutboxMessage.heading.startswith("Påminnelse"))
         )
-        letters = {one.recipient: one.body for one in sent}
-    assert set(letters) == {"alva@insats.example", "bo@insats.example"}
+        body_by_recipient = {email.recipient: email.body for email in emails}
+    assert set(body_by_recipient) == {"alva@insats.example", "bo@insats.example"}
 
-    owner = open_page(address, width=320)
-    owner.goto(re.search(r"/insatser/\S+", letters["alva@insats.example"])[0])
+    owner = open_page(base_url, width=320)
+    owner.goto(re.search(r"/insatser/\S+", body_by_recipient["alva@insats.example"])[0])
     owner.get_by_label("E-postadress").fill("alva@insats.example")
     owner.get_by_label("Lösenord", exact=True).fill(PASSWORD)
     owner.get_by_role("button", name="Logga in", exact=True).click()

@@ -10,21 +10,21 @@ PASSWORD = "älven rinner sakta förbi"
 ADDRESS = "astrid.modig@exempel.se"
 
 
-def nothing(session):
+def load_nothing(session):
     """Load an empty database."""
 
 
 @pytest.mark.parametrize("scripts", [True, False], ids=["with scripts", "without scripts"])
 def test_an_association_is_set_up_and_invites_its_first_colleague(open_house, clock, scripts):
     clock.stop("2017-02-13T09:00")
-    house = open_house(nothing, scripts=scripts)
+    house = open_house(load_nothing, scripts=scripts)
     founder = house.visitor()
-    found(founder)
-    address = invite(founder)
-    accept(house.visitor(), address)
+    set_up_association(founder)
+    address = invite_colleague(founder)
+    accept_invitation(house.visitor(), address)
 
 
-def found(founder):
+def set_up_association(founder):
     founder.goto("/", "Kom igång med Klubba")
     founder.link("Börja", "Förbundet")
     founder.fill("Förbundets namn", "Samordningsförbundet Älvbygden")
@@ -56,7 +56,7 @@ def log_in(visitor, address):
     visitor.press("Logga in", acts.OVERVIEW)
 
 
-def invite(founder):
+def invite_colleague(founder):
     founder.own("Förbundet")
     founder.link("Personer", "Personer")
     founder.link("Lägg till en person")
@@ -70,8 +70,8 @@ def invite(founder):
     return "/inbjudan/" + link.strip().rsplit("/", 1)[1]
 
 
-def accept(invited, address):
-    invited.goto(address, "Välj ett lösenord")
+def accept_invitation(invited, url):
+    invited.goto(url, "Välj ett lösenord")
     invited.fill("Nytt lösenord", PASSWORD)
     invited.fill("Samma lösenord en gång till", PASSWORD)
     invited.press("Spara lösenordet och logga in", acts.OVERVIEW)

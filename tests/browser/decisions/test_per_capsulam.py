@@ -22,7 +22,7 @@ from tests.support.browser import HEIGHT, WIDTHS
 from tests.support.second_factor import code_for
 
 
-def asked(session: Session) -> None:
+def load_open_question(session: Session) -> None:
     """Create a per capsulam question that the vice chair has answered and the chair has not."""
     world = create_world(session)
     session.add(Setting(name="per_capsulam", value=True, changed_at=kernel_clock.now()))
@@ -35,12 +35,12 @@ def asked(session: Session) -> None:
         deadline=kernel_clock.today() + timedelta(days=7),
         considered=True,
     )
-    made = services.create_question(session, actor=director, facts=facts)
-    services.send_question(session, actor=director, decision_id=made.id, nobody_recused=True)
+    decision = services.create_question(session, actor=director, facts=facts)
+    services.send_question(session, actor=director, decision_id=decision.id, nobody_recused=True)
     services.record_answer(
         session,
         actor=actor_for(world.vice_chair),
-        decision_id=made.id,
+        decision_id=decision.id,
         form=FormAnswer.YES,
         matter=MatterAnswer.NO,
         statement="Det ryms i kommunens egen ram.",
@@ -53,7 +53,7 @@ def asked(session: Session) -> None:
 def test_a_question_is_read_and_answered_at_every_width(
     live_server: Callable[..., str], open_page: Any, enter: Any, axe: Any, db_session: Session
 ) -> None:
-    page: Page = open_page(live_server(asked))
+    page: Page = open_page(live_server(load_open_question))
     chair = db_session.scalars(select(User).where(User.email.startswith("bo.almqvist"))).one()
     actor = actor_for(chair)
     code = code_for(db_session, chair)

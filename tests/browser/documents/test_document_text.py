@@ -12,7 +12,7 @@ LEFT = """place => {
 }"""
 
 
-def test_a_masked_piece_runs_on_in_the_line_of_its_att_sats(chromium):
+def test_masked_text_flows_inline_in_a_decision_clause(chromium):
     page = chromium.new_page(viewport={"width": 400, "height": 600})
     page.set_content(
         '<ol class="att"><li><span class="att-word">att</span> bevilja ansökan från '

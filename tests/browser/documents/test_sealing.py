@@ -11,7 +11,7 @@ from app.documents.sealing.services import keys, may_read_pdf, pades
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.state_machine import JobState
-from tests.browser.acts import association_only
+from tests.browser.acts import load_association_only
 from tests.integration.documents.sealing.conftest import tagged as tagged  # noqa: PLC0414 -- a fixture
 from tests.support import browser
 
@@ -30,14 +30,14 @@ def everybody():
     may_read_pdf._subscribers.remove(yes)
 
 
-def exports(session):
+def load_export_per_state(session):
     """One PDF in every state, numbered from 1 in the order of the states."""
-    association_only(session)
+    load_association_only(session)
     for state in STATES:
-        source = _stored(session, "Protokoll 2017-02-24.docx", DOCX)
+        source = _store_file(session, "Protokoll 2017-02-24.docx", DOCX)
         export = services.request_pdf(session, source=source, sealed=True)
         if state is JobState.DONE:
-            stored = _stored(session, "Protokoll 2017-02-24.pdf", PDF)
+            stored = _store_file(session, "Protokoll 2017-02-24.pdf", PDF)
             export.file_version_id = stored.id
             export.finished_at = export.asked_at
         if state is JobState.FAILED:
@@ -45,7 +45,7 @@ def exports(session):
         export.state = state
 
 
-def _stored(session, filename, media_type):
+def _store_file(session, filename, media_type):
     stored = files.store(
         session,
         actor=None,
@@ -62,7 +62,7 @@ def _stored(session, filename, media_type):
 def test_every_state_of_a_pdf_and_the_check_of_a_seal_are_accessible(
     app, live_server, open_page, enter, axe, everybody, tagged, tmp_path
 ):
-    address = live_server(exports)
+    address = live_server(load_export_per_state)
     page = open_page(address, width=1280)
     with app.app_context():
         key = keys.get_seal_key("Samordningsförbundet Älvbygden")
@@ -73,14 +73,14 @@ def test_every_state_of_a_pdf_and_the_check_of_a_seal_are_accessible(
     page.get_by_label("PDF-filen").set_input_files(sealed)
     page.get_by_role("button", name="Kontrollera dokumentet").click()
     page.get_by_text("Dokumentet är äkta").wait_for()
-    look(page, axe)
+    check_at_every_width(page, axe)
     enter(page, Role.DIRECTOR)
     for number in range(1, len(STATES) + 1):
         page.goto(f"/pdf/{number}")
-        look(page, axe)
+        check_at_every_width(page, axe)
 
 
-def look(page, axe):
+def check_at_every_width(page, axe):
     for width in browser.WIDTHS:
         page.set_viewport_size({"width": width, "height": 900})
         axe(page)

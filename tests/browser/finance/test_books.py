@@ -15,24 +15,24 @@ FILE = """([bytes, size]) => {
 }"""
 
 
-def association(session):
+def load_association_without_logins(session):
     create_world(session, logins=False)
 
 
-def drop(page, content: bytes, more: int = 0) -> None:
-    dropped = page.evaluate_handle(FILE, [list(content), more])
+def drop_file(page, content: bytes, extra_size: int = 0) -> None:
+    dropped = page.evaluate_handle(FILE, [list(content), extra_size])
     page.dispatch_event("h1", "drop", {"dataTransfer": dropped})
 
 
 def test_a_dropped_file_is_placed_and_used(live_server, open_page, enter, axe):
-    address = live_server(association)
+    address = live_server(load_association_without_logins)
     page = open_page(address, width=320)
     enter(page, Role.DIRECTOR)
     page.goto(f"{address}/bokforing", wait_until="networkidle")
 
-    drop(page, b"", more=26 * 1024**2)
+    drop_file(page, b"", extra_size=26 * 1024**2)
     expect(page.locator("[data-told]")).to_contain_text("större än 25 MB")
-    drop(page, sie())
+    drop_file(page, sie())
     page.get_by_role("button", name="Ja, gå vidare").click()
     page.get_by_label("Rad för 4010").select_option(label="Strukturövergripande insatser")
     axe(page)

@@ -43,54 +43,54 @@ LETTER = "Styrelsen har beslutat att delvis bevilja er ansökan."
 
 @pytest.mark.parametrize("scripts", [True, False], ids=["with scripts", "without scripts"])
 def test_an_application_goes_from_a_draft_by_two_to_an_initiative(app, open_house, clock, scripts):
-    house = open_house(acts.association_only, scripts=scripts)
+    house = open_house(acts.load_association_only, scripts=scripts)
     clock.stop("2017-01-09T09:00")
     helena = house.visitor("helena")
     open_a_call(helena)
     the_public_reads_the_call(house)
     plan_a_meeting(helena)
     fatima = house.visitor("fatima")
-    draft(fatima)
+    write_draft(fatima)
     a_colleague_writes_too(app, house, fatima)
     submit(fatima)
     clock.stop("2017-01-12T09:00")
     ask_for_completion(helena)
-    complete(fatima)
+    send_completion(fatima)
     register(helena)
     give_to_the_group(helena)
     clock.stop("2017-01-20T09:00")
-    opinions(house)
+    submit_group_opinions(house)
     take_position(helena)
     clock.stop("2017-02-10T09:00")
     propose_and_place(helena)
     clock.stop("2017-02-16T13:00")
     send_summons(helena)
     the_board_reads(house)
-    the_applicant_sees(fatima, "Väntar på beslut")
+    expect_applicant_status(fatima, "Väntar på beslut")
     clock.stop("2017-02-24T08:55")
-    hold(helena)
-    decide(helena)
+    open_meeting(helena)
+    record_decision(helena)
     clock.stop("2017-02-24T14:40")
     close_and_lock(helena)
-    the_applicant_sees(fatima, "Väntar på beslut")
+    expect_applicant_status(fatima, "Väntar på beslut")
     clock.stop("2017-03-02T10:00")
     attest(house, helena)
-    the_applicant_sees(fatima, LETTER.removesuffix("."))
-    write_the_letter(helena)
-    agree(helena)
+    expect_applicant_status(fatima, LETTER.removesuffix("."))
+    send_decision_letter(helena)
+    sign_agreement(helena)
     the_initiative_exists(helena)
     the_public_reads(house)
 
 
-def workspace(visitor):
+def open_application(visitor):
     """Open the application from the list."""
     visitor.menu("Ansökningar", "nsökningar")
     visitor.link(NAME, NAME)
 
 
-def pick(visitor, start):
+def choose_radio_by_prefix(visitor, prefix):
     """Check the radio button whose label starts with ``prefix``."""
-    visitor.page.get_by_role("radio", name=re.compile(rf"^{start}")).check()
+    visitor.page.get_by_role("radio", name=re.compile(rf"^{prefix}")).check()
 
 
 def open_a_call(helena):
@@ -121,7 +121,7 @@ def plan_a_meeting(helena):
     helena.press("Planera sammanträdet", "Dagordning")
 
 
-def draft(fatima):
+def write_draft(fatima):
     fatima.menu("Ansökningar", "Mina ansökningar")
     fatima.link("Påbörja ansökan", "Påbörja ansökan")
     fatima.choose("Ny insats")
@@ -140,7 +140,7 @@ def find_invitation(app):
 
 def a_colleague_writes_too(app, house, fatima):
     """Maj works for the region; she writes a page, and may not speak for the region later."""
-    workspace(fatima)
+    open_application(fatima)
     fatima.link("Visa eller bjud in medarbetare", "Medarbetare")
     fatima.fill("Förnamn", "Maj")
     fatima.fill("Efternamn", "Wikner")
@@ -150,14 +150,14 @@ def a_colleague_writes_too(app, house, fatima):
     maj = house.visitor("maj")
     maj.goto(find_invitation(app), "Inbjudan till en ansökan")
     maj.press("Tacka ja", "")
-    workspace(maj)
+    open_application(maj)
     maj.link("Efter insatsen", "Efter insatsen")
     maj.fill("Implementering", "Regionen tar över samtalsgrupperna när insatsen slutar.")
     maj.press("Spara och fortsätt")
 
 
 def submit(fatima):
-    workspace(fatima)
+    open_application(fatima)
     fatima.link(re.compile("^Kontrollera"), "Kontrollera ansökan")
     fatima.told("Inget saknas. Ansökan går att skicka in.")
     fatima.link("Läs igenom ansökan", "")
@@ -169,8 +169,8 @@ def submit(fatima):
 
 
 def ask_for_completion(helena):
-    helena.come_back("helena")
-    workspace(helena)
+    helena.log_in_by_request("helena")
+    open_application(helena)
     helena.link("Begär komplettering", "Begär komplettering")
     helena.fill("Svar senast", "2017-01-18")
     helena.page.get_by_text("Uppföljning", exact=True).first.click()
@@ -179,54 +179,54 @@ def ask_for_completion(helena):
     helena.told("Beskriv vem som gör utvärderingen.")
 
 
-def complete(fatima):
-    fatima.come_back("fatima")
-    workspace(fatima)
+def send_completion(fatima):
+    fatima.log_in_by_request("fatima")
+    open_application(fatima)
     fatima.told("Behöver kompletteras")
     fatima.link(re.compile("[Kk]omplettera"), "Komplettera ansökan")
     fatima.link("Uppföljning", "Uppföljning")
     fatima.fill("Uppföljning och utvärdering", "En extern utvärderare följer insatsen från start.")
     fatima.press(re.compile("^Spara$"), "Uppföljning")
-    workspace(fatima)
+    open_application(fatima)
     fatima.link(re.compile("[Kk]omplettera"), "Komplettera ansökan")
     fatima.press("Skicka kompletteringen", "")
 
 
 def register(helena):
-    workspace(helena)
+    open_application(helena)
     helena.link("Granska kompletteringen", "")
     helena.told("En extern utvärderare följer insatsen från start.")
-    workspace(helena)
+    open_application(helena)
     helena.press("Registrera ansökan", NAME)
 
 
 def give_to_the_group(helena):
     helena.link("Lämna till beredning", "Lämna till beredning")
-    pick(helena, r"Lokala samverkansgruppen")
+    choose_radio_by_prefix(helena, r"Lokala samverkansgruppen")
     helena.fill("Gruppens möte", "2017-01-25")
     helena.fill("Yttranden senast", "2017-01-23")
     helena.press("Be gruppen bereda ansökan", "Beredning av")
 
 
-def opinions(house):
-    say(house, "lena", WHOLE)
-    say(house, "mikael", "Tillstyrker delvis", ore="320 000")
-    say(house, "cecilia", WHOLE)
-    say(house, "hakan", "Tillstyrker delvis", ore="320 000")
+def submit_group_opinions(house):
+    submit_opinion(house, "lena", WHOLE)
+    submit_opinion(house, "mikael", "Tillstyrker delvis", ore="320 000")
+    submit_opinion(house, "cecilia", WHOLE)
+    submit_opinion(house, "hakan", "Tillstyrker delvis", ore="320 000")
     recuse(house)
 
 
-def at_the_form(house, key):
+def open_opinion_form(house, key):
     member = house.visitor(key)
     member.goto("/ansokningar/yttranden", "Att yttra sig om")
     member.link(NAME, f"Yttrande om {NAME}")
     return member
 
 
-def say(house, key, stance, ore=""):
-    member = at_the_form(house, key)
+def submit_opinion(house, key, stance, ore=""):
+    member = open_opinion_form(house, key)
     member.told("Vad de andra har svarat visas när ert yttrande är skickat.")
-    pick(member, stance)
+    choose_radio_by_prefix(member, stance)
     if ore:
         member.fill("Belopp som ni tillstyrker", ore)
     member.fill("Skäl", "Behovet är väl beskrivet och delas av flera parter.")
@@ -236,43 +236,43 @@ def say(house, key, stance, ore=""):
 
 
 def recuse(house):
-    maj = at_the_form(house, "maj")
+    maj = open_opinion_form(house, "maj")
     maj.told("Kan det finnas jäv?")
     expect(maj.page.locator(".for-recusal")).to_be_hidden()
-    pick(maj, "Vi anmäler jäv")
+    choose_radio_by_prefix(maj, "Vi anmäler jäv")
     expect(maj.page.locator(".for-recusal")).to_be_visible()
-    pick(maj, "Företräder sökanden")
+    choose_radio_by_prefix(maj, "Företräder sökanden")
     maj.fill("Skäl", "Jag har skrivit på ansökan.")
     maj.press("Läs igenom och skicka", "Läs igenom yttrandet")
     maj.press(re.compile("^Anmäl jäv"), "")
 
 
 def take_position(helena):
-    helena.come_back("helena")
-    workspace(helena)
+    helena.log_in_by_request("helena")
+    open_application(helena)
     helena.link("Skriv gruppens ställningstagande", "Gruppens ställningstagande")
-    pick(helena, "Tillstyrker delvis")
+    choose_radio_by_prefix(helena, "Tillstyrker delvis")
     helena.fill("Belopp som gruppen tillstyrker", "320 000")
     helena.fill("Skäl", "Lokalkostnaden bör rymmas hos sökanden.")
     helena.press("Spara ställningstagandet", "Beredning av")
 
 
 def propose_and_place(helena):
-    helena.come_back("helena")
-    workspace(helena)
+    helena.log_in_by_request("helena")
+    open_application(helena)
     helena.link("Skriv förslag till beslut", "Förslag till beslut")
-    pick(helena, "Bevilja delvis")
-    amounts(helena)
+    choose_radio_by_prefix(helena, "Bevilja delvis")
+    fill_granted_amounts(helena)
     helena.press("Spara förslaget", "")
-    workspace(helena)
+    open_application(helena)
     helena.link("Lägg på dagordningen", f"Lägg {NAME} på dagordningen")
     helena.page.get_by_role("radio").first.check()
     helena.press("Lägg på dagordningen", "")
     helena.goto(f"/sammantraden/{DAY}/dagordning", "Dagordning")
-    assert any(NAME in heading for heading in agenda.headings(helena))
+    assert any(NAME in heading for heading in agenda.list_headings(helena))
 
 
-def amounts(helena):
+def fill_granted_amounts(helena):
     """Fill in the granted amount per line and year, and clear the other fields."""
     boxes = helena.page.get_by_role("table", name="Belopp per år").get_by_role("textbox")
     for number in range(boxes.count()):
@@ -283,7 +283,7 @@ def amounts(helena):
 
 
 def send_summons(helena):
-    helena.come_back("helena")
+    helena.log_in_by_request("helena")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.link("Granska och skicka kallelsen", "Granska kallelsen")
     helena.told(re.compile("Norrlands folkhögskola"))
@@ -293,18 +293,18 @@ def send_summons(helena):
 def the_board_reads(house):
     karin = house.visitor("karin", width=820)
     karin.goto(f"/sammantraden/{DAY}", MEETING)
-    workspace(karin)
+    open_application(karin)
     karin.told("Norrlands folkhögskola")
 
 
-def the_applicant_sees(fatima, word):
-    fatima.come_back("fatima")
-    workspace(fatima)
-    fatima.told(re.compile(word))
+def expect_applicant_status(fatima, pattern):
+    fatima.log_in_by_request("fatima")
+    open_application(fatima)
+    fatima.told(re.compile(pattern))
 
 
-def hold(helena):
-    helena.come_back("helena")
+def open_meeting(helena):
+    helena.log_in_by_request("helena")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.link("Öppna sammanträdet", "Öppna sammanträdet")
     helena.press("Öppna sammanträdet", "Protokoll")
@@ -314,7 +314,7 @@ def hold(helena):
             helena.page.get_by_role("button", name="Spara justeraren").click()
 
 
-def decide(helena):
+def record_decision(helena):
     """Enter the board's decision and check that the paragraph shows it."""
     helena.open_paragraph(NAME)
     helena.fill("Villkor", "Insatsen redovisar två gånger om året.")
@@ -322,10 +322,10 @@ def decide(helena):
     expect(helena.page.locator("[data-part=decision]")).to_contain_text(
         re.compile("Norrlands folkhögskola.*320.*två gånger om året", re.DOTALL)
     )
-    read_every_paragraph(helena)
+    accept_all_proposals(helena)
 
 
-def read_every_paragraph(helena):
+def accept_all_proposals(helena):
     helena.goto(f"/sammantraden/{DAY}/protokoll/skriv", "Protokoll")
     helena.press("Besluta enligt förslagen")
 
@@ -342,7 +342,7 @@ def close_and_lock(helena):
 def attest(house, helena):
     for key in ("ingrid", "karin"):
         sign(house.visitor(key))
-    helena.come_back("helena")
+    helena.log_in_by_request("helena")
     sign(helena)
     helena.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
     helena.told("Alla har justerat protokollet")
@@ -354,18 +354,18 @@ def sign(signer):
     signer.press(re.compile("^Justera protokollet §"), "Protokoll från den")
 
 
-def write_the_letter(helena):
-    workspace(helena)
+def send_decision_letter(helena):
+    open_application(helena)
     helena.told("Delvis beviljad")
     helena.link("Skriv beslutsmeddelandet", "Beslutsmeddelande om")
     helena.told(LETTER)
-    with helena.page.expect_download() as taken:
+    with helena.page.expect_download() as download:
         helena.page.get_by_role("link", name="Brevet i Word").click()
-    assert LETTER in text_of(taken.value.path().read_bytes())
+    assert LETTER in extract_docx_text(download.value.path().read_bytes())
     helena.press(re.compile("^Skicka till"), "Beslutsmeddelande om")
 
 
-def agree(helena):
+def sign_agreement(helena):
     helena.link("Skriv överenskommelsen", "Överenskommelse om")
     if helena.page.get_by_role("button", name="Skriv överenskommelsen").count():
         helena.press("Skriv överenskommelsen", "Överenskommelse om")
@@ -403,6 +403,6 @@ def the_public_reads(house):
     anyone.told(re.compile("320"))
 
 
-def text_of(docx):
+def extract_docx_text(docx):
     body = Document(io.BytesIO(docx)).element.body
     return " ".join(node.text or "" for node in body.iter() if node.tag.endswith("}t"))

@@ -27,10 +27,10 @@ PARTS = ("goals", "contacts", "initiative", "budget", "state_aid")
 SAVE = "[data-autosave] .buttons button[value=save]"
 
 
-def two_writers(session: Session) -> None:
+def load_drafts_with_two_writers(session: Session) -> None:
     """Load Vägen vidare as a draft of two people, and an empty draft of the first."""
     make_association(session)
-    writers = [_applicant(session, name) for name in ("Fatima", "Gunvor")]
+    writers = [_create_applicant(session, name) for name in ("Fatima", "Gunvor")]
     fatima = actor_of(session, writers[0])
     full = drafts.create_draft(session, actor=fatima)
     for key, content in VAGEN_VIDARE.items():
@@ -49,43 +49,43 @@ def two_writers(session: Session) -> None:
     )
 
 
-def _applicant(session: Session, name: str) -> User:
+def _create_applicant(session: Session, name: str) -> User:
     user = make_user(session)
     user.person.given_name = name
     make_seat(session, user.person, Role.APPLICANT)
     return user
 
 
-def login(app: Any, name: str) -> Any:
+def get_user(app: Any, name: str) -> Any:
     """Return the user account of the writer with this given name."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        found = session.scalars(select(Person).where(Person.given_name == name)).one().user
-        assert found is not None
+        user = session.scalars(select(Person).where(Person.given_name == name)).one().user
+        assert user is not None
         session.expunge_all()
-        return found
+        return user
 
 
-def kept(app: Any, number: int, key: str) -> Any:
+def get_stored_answers(app: Any, application_id: int, key: str) -> Any:
     """Return the stored answers of one part."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        made = session.get_one(Application, number)
-        return queries.get_answers(session, made.id).get(key)
+        application = session.get_one(Application, application_id)
+        return queries.get_answers(session, application.id).get(key)
 
 
 @pytest.fixture
 def writing(live_server: Any, open_page: Any, enter: Any, app: Any) -> Any:
     """``writing("Fatima", path)`` gives a page of a writer, with its scripts started."""
-    address = live_server(two_writers)
+    address = live_server(load_drafts_with_two_writers)
 
-    def go(name: str, path: str, **options: Any) -> Page:
+    def open_as(name: str, path: str, **options: Any) -> Page:
         page: Page = open_page(address, **options)
-        enter(page, login(app, name))
+        enter(page, get_user(app, name))
         page.goto(path)
         if options.get("javascript", True):
             expect(page.locator("html.js-ready")).to_be_attached()
         return page
 
-    return go
+    return open_as
 
 
 def test_parts_of_every_sort_are_accessible_at_every_width(writing: Any, axe: Any) -> None:
@@ -107,7 +107,7 @@ def test_rows_are_written_by_keyboard_alone_and_saved(writing: Any, app: Any) ->
     page.keyboard.press("Alt+ArrowUp")
     expect(page.locator("#goals [data-announce]")).to_have_text("Flyttad upp. 2 rader.")
     expect(page.locator("[data-save-state]")).to_have_text(SAVED)
-    assert [row["goal"] for row in kept(app, 2, "goals")["goals"]] == [
+    assert [row["goal"] for row in get_stored_answers(app, 2, "goals")["goals"]] == [
         "Bättre hälsa",
         "Fler i arbete",
     ]
@@ -142,7 +142,7 @@ def test_the_budget_is_counted_while_it_is_written(writing: Any, app: Any, axe: 
     page.locator(SAVE).click()
     expect(page.locator(".notice").first).to_contain_text("Delen Budget är sparad.")
     expect(page.locator("[data-sum=costs]")).to_have_text("14\u00a0243\u00a0874,50\u00a0kr")
-    assert kept(app, 1, "budget")["costs"][6]["amounts"] == {"Genomförande": 4_000}
+    assert get_stored_answers(app, 1, "budget")["costs"][6]["amounts"] == {"Genomförande": 4_000}
 
 
 def test_cells_from_a_spreadsheet_are_spread_over_the_rows(writing: Any, app: Any) -> None:
@@ -163,8 +163,8 @@ def test_cells_from_a_spreadsheet_are_spread_over_the_rows(writing: Any, app: An
     expect(page.locator("#costs-6-text")).to_have_value("Handledare")
     expect(page.locator("#costs-7-text")).to_have_value("Lokal")
     expect(page.locator("#costs [data-row]")).to_have_count(8)
-    told = page.locator("#costs").get_by_text("2 rader är inklistrade.")
-    expect(told).to_have_text(
+    paste_message = page.locator("#costs").get_by_text("2 rader är inklistrade.")
+    expect(paste_message).to_have_text(
         "2 rader är inklistrade. Rubriker och summor är inte med, eftersom sidan har egna. "
         "Summor som inte är med: Summa (60 000; 601 500; 661 500)."
     )
@@ -178,7 +178,7 @@ def test_cells_from_a_spreadsheet_are_spread_over_the_rows(writing: Any, app: An
     page.locator("#costs-7-text").fill("Lokal\t i Boden")
     page.locator(SAVE).click()
     expect(page.locator(".notice").first).to_contain_text("Delen Budget är sparad.")
-    costs = kept(app, 1, "budget")["costs"]
+    costs = get_stored_answers(app, 1, "budget")["costs"]
     assert costs[6]["amounts"] == {"Analys och planering": 6_000_000, "Genomförande": 60_000_000}
     assert costs[7]["amounts"] == {"Genomförande": 150_000}
 
@@ -226,7 +226,7 @@ def test_a_whole_sheet_leaves_its_headings_parts_and_sums_behind(writing: Any) -
     assert [ore for _, ore in column[added:]] == ["600", "450"]
 
 
-def test_what_the_page_cannot_count_is_never_called_even(writing: Any) -> None:
+def test_unparsable_amount_is_never_reported_as_balanced(writing: Any) -> None:
     page = writing("Fatima", f"{FULL}/del/budget")
     page.locator("#costs-0-amounts-0").fill("1,5 mkr")
     expect(page.locator("[data-agreement-text]")).to_contain_text("Kostnaderna är 15 248 218 kr")
@@ -238,24 +238,24 @@ def test_what_the_page_cannot_count_is_never_called_even(writing: Any) -> None:
 
 
 def test_two_people_in_one_part_lose_nothing(writing: Any, app: Any, axe: Any) -> None:
-    mine = writing("Fatima", f"{FULL}/del/need")
-    theirs = writing("Gunvor", f"{FULL}/del/need")
-    theirs.locator("#need").fill("Gunvors text")
-    expect(theirs.locator("[data-save-state]")).to_have_text(SAVED)
+    fatima_page = writing("Fatima", f"{FULL}/del/need")
+    gunvor_page = writing("Gunvor", f"{FULL}/del/need")
+    gunvor_page.locator("#need").fill("Gunvors text")
+    expect(gunvor_page.locator("[data-save-state]")).to_have_text(SAVED)
 
-    mine.locator("#analysis").fill("Fatimas analys")
-    expect(mine.locator("[data-save-state]")).to_have_text(SAVED)
-    found = kept(app, 1, "need")
-    assert (found["need"], found["analysis"]) == ("Gunvors text", "Fatimas analys")
+    fatima_page.locator("#analysis").fill("Fatimas analys")
+    expect(fatima_page.locator("[data-save-state]")).to_have_text(SAVED)
+    answers = get_stored_answers(app, 1, "need")
+    assert (answers["need"], answers["analysis"]) == ("Gunvors text", "Fatimas analys")
 
-    mine.locator("#need").fill("Fatimas text")
-    mine.locator(SAVE).click()
-    expect(mine.locator("h1")).to_have_text("Någon annan har ändrat samma text")
-    expect(mine.locator(".side-text")).to_have_text("Gunvors text")
-    axe(mine)
-    mine.get_by_role("button", name="Spara min text").click()
-    expect(mine.locator("h1")).to_have_text("Behov och analys")
-    assert kept(app, 1, "need")["need"] == "Fatimas text"
+    fatima_page.locator("#need").fill("Fatimas text")
+    fatima_page.locator(SAVE).click()
+    expect(fatima_page.locator("h1")).to_have_text("Någon annan har ändrat samma text")
+    expect(fatima_page.locator(".side-text")).to_have_text("Gunvors text")
+    axe(fatima_page)
+    fatima_page.get_by_role("button", name="Spara min text").click()
+    expect(fatima_page.locator("h1")).to_have_text("Behov och analys")
+    assert get_stored_answers(app, 1, "need")["need"] == "Fatimas text"
 
 
 def test_a_budget_is_written_without_script(writing: Any, app: Any) -> None:
@@ -269,10 +269,10 @@ def test_a_budget_is_written_without_script(writing: Any, app: Any) -> None:
     page.get_by_role("button", name="Spara och räkna om").click()
     expect(page.locator("[data-sum=costs]")).to_have_text("3\u00a0000\u00a0kr")
     expect(page.locator("[data-agreement-text]")).to_contain_text("3\u00a0000\u00a0kr mindre")
-    assert kept(app, 2, "budget")["periods"] == ["2027", "2028"]
+    assert get_stored_answers(app, 2, "budget")["periods"] == ["2027", "2028"]
 
 
-def test_nobody_is_asked_about_text_that_the_server_has(writing: Any) -> None:
+def test_no_restore_prompt_for_text_already_saved(writing: Any) -> None:
     page = writing("Fatima", f"{EMPTY}/del/organisation")
     page.get_by_label("Organisationens namn").fill("Norsjo\u0308  kom\u00admun\u200b ")
     page.get_by_label("Organisationsnummer").fill("222000-1934")
@@ -309,13 +309,15 @@ def test_a_table_from_word_is_spread_over_a_list_of_rows(writing: Any, app: Any)
     expect(page.locator("#plan-1-activity")).to_have_value("Utbilda")
     page.locator(SAVE).first.click()
     expect(page.locator(".notice").first).to_contain_text("är sparad")
-    assert kept(app, 2, "activities")["plan"] == [
+    assert get_stored_answers(app, 2, "activities")["plan"] == [
         {"activity": "Rekrytera", "starts_on": "2017-03-01", "ends_on": "2017-04-30"},
         {"activity": "Utbilda", "starts_on": "2017-05-02", "ends_on": "2017-06-30"},
     ]
 
 
-def pasted(page: Page, field: str, rows: list[list[str]], *, word: bool = False) -> list[list[str]]:
+def paste_table(
+    page: Page, field: str, rows: list[list[str]], *, word: bool = False
+) -> list[list[str]]:
     """Paste a table as Word or Excel copies it, and return the field values of each row."""
     cells = ["".join(f"<td><p class=MsoNormal>{cell}</p></td>" for cell in row) for row in rows]
     html = f"<table class=MsoTableGrid>{''.join(f'<tr>{row}</tr>' for row in cells)}</table>"
@@ -323,28 +325,28 @@ def pasted(page: Page, field: str, rows: list[list[str]], *, word: bool = False)
     page.locator(f"#{field}").evaluate(PASTE, [html if word else "", text])
     in_rows = page.locator(f"#{field.partition('-')[0]} [data-row]")
     expect(in_rows).to_have_count(2)
-    read = "all => all.map(i => i.value)"
+    read_values_script = "all => all.map(i => i.value)"
     fields = "select, textarea, input:not([type=hidden], [type=radio]), input:checked"
-    return [row.locator(fields).evaluate_all(read) for row in in_rows.all()]
+    return [row.locator(fields).evaluate_all(read_values_script) for row in in_rows.all()]
 
 
-def test_columns_without_headings_go_where_such_things_stand(writing: Any) -> None:
+def test_pasted_columns_without_headings_are_matched_by_content(writing: Any) -> None:
     page = writing("Fatima", f"{EMPTY}/del/risks")
     risks = [
         ["1", "Personal slutar", "Hög", "Medel (2)", "Vi har</p><p>vikarier"],
         ["2", "Få deltagare", "Låg", "Stor (3)", "Vi söker upp dem"],
     ]
-    read = [["Personal slutar", "Vi har vikarier"], ["Få deltagare", "Vi söker upp dem"]]
-    assert pasted(page, "risks-0-risk", risks, word=True) == read
-    told = page.locator("#risks").get_by_text("Ingen plats fanns för")
-    expect(told).to_contain_text("Ingen plats fanns för Hög, Medel (2), Låg, Stor (3).")
+    expected_rows = [["Personal slutar", "Vi har vikarier"], ["Få deltagare", "Vi söker upp dem"]]
+    assert paste_table(page, "risks-0-risk", risks, word=True) == expected_rows
+    paste_message = page.locator("#risks").get_by_text("Ingen plats fanns för")
+    expect(paste_message).to_contain_text("Ingen plats fanns för Hög, Medel (2), Låg, Stor (3).")
     headed = [["Nr", "Händelse", "Risknivå", "Sannolikhet", "Förebyggande åtgärder"], *risks]
-    assert pasted(page, "risks-0-risk", headed, word=True) == read
+    assert paste_table(page, "risks-0-risk", headed, word=True) == expected_rows
 
     page.goto(f"{EMPTY}/del/parties")
     expect(page.locator("html.js-ready")).to_be_attached()
     parties = [["Kommun", "Norsjö kommun", "Lokaler"], ["Region", "Regionen", "En handledare"]]
-    assert pasted(page, "parties-0-name", parties) == [
+    assert paste_table(page, "parties-0-name", parties) == [
         ["municipality", "Norsjö kommun", "Lokaler"],
         ["region", "Regionen", "En handledare"],
     ]
@@ -357,19 +359,19 @@ def test_costs_without_headings_keep_their_columns(writing: Any) -> None:
         ["Personal", "Handledare", "80 %", "Norsjö kommun", "12", "50 000", "600 000"],
         ["Lokaler", "Hyra", "", "Förbundet", "4", "1 000", "4 000"],
     ]
-    assert pasted(page, "costs-0-text", with_kinds) == [
+    assert paste_table(page, "costs-0-text", with_kinds) == [
         ["staff", "Handledare, 80 %", "Norsjö kommun", "600 000"],
         ["premises", "Hyra", "Förbundet", "4 000"],
     ]
     expect(page.locator("#costs")).to_contain_text("Ingen plats fanns för 12, 50 000, 4, 1 000.")
-    rows = pasted(page, "costs-0-text", [["Lokalhyra", "20 000"], ["Fika", "1 500"]])
+    rows = paste_table(page, "costs-0-text", [["Lokalhyra", "20 000"], ["Fika", "1 500"]])
     assert [row[0] for row in rows] == ["premises", ""]
 
 
 def test_costs_are_sorted_and_summed_as_people_write_them(writing: Any) -> None:
     page = writing("Fatima", f"{EMPTY}/del/budget")
     page.locator("#periods-0").fill("2027")
-    rows = pasted(page, "costs-0-text", [["Löner inkl. PO", "20 000:-"], ["Hyra", "1.500 kr"]])
+    rows = paste_table(page, "costs-0-text", [["Löner inkl. PO", "20 000:-"], ["Hyra", "1.500 kr"]])
     assert [row[0] for row in rows] == ["staff", "premises"]
     page.locator("#costs-1-amounts-0").fill("1,5 tkr")
     expect(page.locator("[data-sum=column-0]")).to_have_text("21 500 kr")

@@ -24,10 +24,10 @@ ASKED = "Förlängning utan nya medel"
 SAME = re.compile(r"480\s000\skr \(oförändrat\)")
 
 
-def with_an_initiative(session):
-    acts.association_only(session)
+def load_granted_initiative(session):
+    acts.load_association_only(session)
     helena, fatima = (
-        find_user_by_email(session, f"{k}@klubba.example") for k in ("helena", "fatima")
+        find_user_by_email(session, f"{key}@klubba.example") for key in ("helena", "fatima")
     )
     granted = create_application(
         session,
@@ -35,26 +35,26 @@ def with_an_initiative(session):
         state=ApplicationState.DECIDED,
         answers=build_answers(SEED),
     )
-    own = {"actor": actor_for(helena, (Role.DIRECTOR, None)), "application_id": granted.id}
-    row = services.begin_agreement(session, **own)
-    terms = replace(services.read_terms(row), our_signatory="Ingrid Sandahl")
-    services.save_agreement(session, version=row.version_id, terms=terms, **own)
-    services.offer_agreement(session, **own)
+    service_args = {"actor": actor_for(helena, (Role.DIRECTOR, None)), "application_id": granted.id}
+    agreement = services.begin_agreement(session, **service_args)
+    terms = replace(services.read_terms(agreement), our_signatory="Ingrid Sandahl")
+    services.save_agreement(session, version=agreement.version_id, terms=terms, **service_args)
+    services.offer_agreement(session, **service_args)
     signed = {"signed_on": granted.decided_on, "signed_by": SignedBy.ON_PAPER}
-    services.sign_agreement(session, filename="sida.pdf", content=PDF, **signed, **own)
+    services.sign_agreement(session, filename="sida.pdf", content=PDF, **signed, **service_args)
 
 
-def test_an_extension_with_0_kr_moves_the_days_and_no_sum(open_house, clock):
+def test_extension_without_new_funds_changes_dates_but_not_amounts(open_house, clock):
     clock.stop("2017-02-10T09:00")
-    house = open_house(with_an_initiative)
+    house = open_house(load_granted_initiative)
     fatima, helena = house.visitor("fatima"), house.visitor("helena")
-    apply(fatima)
+    apply_for_extension(fatima)
     chain.plan_a_meeting(helena)
     propose(helena)
     clock.stop("2017-02-16T13:00")
     chain.send_summons(helena)
     clock.stop("2017-02-24T08:55")
-    chain.hold(helena)
+    chain.open_meeting(helena)
     decide(helena)
     clock.stop("2017-02-24T14:40")
     chain.close_and_lock(helena)
@@ -64,9 +64,9 @@ def test_an_extension_with_0_kr_moves_the_days_and_no_sum(open_house, clock):
     helena.link("Skriv beslutsmeddelandet", "Beslutsmeddelande om")
     helena.told(SAME)
     helena.press(re.compile("^Skicka till"), "Beslutsmeddelande om")
-    chain.agree(helena)
+    chain.sign_agreement(helena)
 
-    fatima.come_back("fatima")
+    fatima.log_in_by_request("fatima")
     open_the_initiative(fatima)
     fatima.told(re.compile(r"1\smaj\s2017 – 30\sjuni\s2019"))
     expect(fatima.page.locator("main")).to_contain_text("2019-08-29")  # the final report
@@ -85,10 +85,10 @@ def open_the_change(visitor):
     visitor.link(ASKED, NAME)
 
 
-def apply(fatima):
+def apply_for_extension(fatima):
     open_the_initiative(fatima)
     fatima.link("Ansök om förlängning eller ändring", "Förläng eller ändra")
-    chain.pick(fatima, ASKED)
+    chain.choose_radio_by_prefix(fatima, ASKED)
     fatima.press("Påbörja ansökan", "Ändringen")
     fatima.fill("Nytt slutdatum", "2019-06-30")
     fatima.fill("Skäl för ändringen", "Den sista gruppen behöver en termin till.")
@@ -123,4 +123,4 @@ def decide(helena):
     expect(helena.page.locator("[data-part=decision]")).to_contain_text(
         "slutar den 30 juni 2019 i stället för den 31 december 2018"
     )
-    chain.read_every_paragraph(helena)
+    chain.accept_all_proposals(helena)

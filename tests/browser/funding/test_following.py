@@ -13,17 +13,17 @@ from tests.factories import board
 from tests.factories.people import create_world
 
 
-def granted(session):
+def load_announced_grant(session):
     """A grant that has been announced today."""
     world = create_world(session)
-    board.announced(session, world, board.decided(session, world))
+    board.post_decision(session, world, board.create_decided_application(session, world))
 
 
-def test_a_citizen_finds_a_decision_and_follows_those_to_come(
+def test_citizen_finds_a_decision_and_subscribes_to_new_ones(
     app, live_server, open_page, axe, clock
 ):
     clock.stop("2017-02-24T12:00")
-    page = open_page(live_server(granted), width=320)
+    page = open_page(live_server(load_announced_grant), width=320)
     page.goto("/")
     axe(page)
     assert page.context.cookies() == []
@@ -42,13 +42,13 @@ def test_a_citizen_finds_a_decision_and_follows_those_to_come(
             select(OutboxMessage.body).where(OutboxMessage.recipient == "eva@post.example")
         )
     link = re.search(r"/beslut/med-e-post/\S+", body)[0]
-    for button, told in (
+    for button, confirmation in (
         ("Bekräfta", "Klart. Du får ett e-postmeddelande"),
         ("Avsluta prenumerationen", "Du får inga fler meddelanden"),
     ):
         page.goto(link)
         axe(page)
         page.get_by_role("button", name=button).click()
-        expect(page.get_by_text(told)).to_be_visible()
+        expect(page.get_by_text(confirmation)).to_be_visible()
     page.goto(link)
     expect(page.get_by_role("heading", level=1)).to_have_text("Länken gäller inte längre")

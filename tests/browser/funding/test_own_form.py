@@ -47,11 +47,11 @@ Deltagarersättning\t2 665 724 kr
 
 
 def test_an_applicant_answers_a_short_form(open_house, clock, tmp_path):
-    house = open_house(acts.association_only, scripts=True)
+    house = open_house(acts.load_association_only, scripts=True)
     clock.stop("2017-01-09T09:00")
     helena = house.visitor("helena")
-    set_up(helena)
-    file = begin_in_word(house.visitor(), tmp_path / "blankett.docx")
+    publish_short_form_call(helena)
+    file = fill_word_form(house.visitor(), tmp_path / "blankett.docx")
 
     fatima = house.visitor("fatima")
     fatima.goto("/ansokningar/ny", "Påbörja ansökan")
@@ -80,7 +80,7 @@ def test_an_applicant_answers_a_short_form(open_house, clock, tmp_path):
         expect(helena.page.locator("#svaren")).to_contain_text(words)
 
 
-def set_up(helena):
+def publish_short_form_call(helena):
     helena.goto("/ansokningar/utlysningar/ny", "Skapa en utlysning")
     helena.fill("Rubrik", CALL)
     helena.fill("Ändamål", "Att pröva något nytt tillsammans.")
@@ -94,7 +94,7 @@ def set_up(helena):
     helena.press("Publicera utlysningen", CALL)
 
 
-def begin_in_word(anyone, file):
+def fill_word_form(anyone, file):
     anyone.goto("/sok-medel")
     anyone.link(CALL, CALL)
     anyone.link("Läs alla frågor och hämta blanketten", "Frågorna i ansökan")

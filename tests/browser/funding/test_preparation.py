@@ -14,27 +14,31 @@ from app.funding.applications.domain import ApplicationState, Stance
 from app.funding.preparation.services import rounds
 from tests.factories.applications import create_application
 from tests.factories.people import actor_for, create_world
-from tests.integration.funding.preparation.preparing_acts import answer, office, standing
+from tests.integration.funding.preparation.preparing_acts import (
+    director_actor,
+    get_latest_round,
+    send_opinion_for_member,
+)
 
 pytestmark = pytest.mark.usefixtures("clock")
 ADDRESS = "/ansokningar/1/beredning/yttrande"
 SECRET = "Regionen säger blankt nej."
 
 
-def asked(session: Session) -> None:
+def load_preparation_round(session: Session) -> None:
     """Create an application sent to the group for opinions, which the region has answered."""
     world = create_world(session, logins=False)
-    made = create_application(session, state=ApplicationState.REGISTERED)
+    application = create_application(session, state=ApplicationState.REGISTERED)
     rounds.assign_to_group(
         session,
-        actor=office(world),
-        application_id=made.id,
+        actor=director_actor(world),
+        application_id=application.id,
         body_id=world.group.id,
         due_on=date(2017, 2, 20),
     )
     session.flush()
-    answer(session, world, made, 2, stance=Stance.REJECT, text=SECRET)
-    assert standing(session, made).tally.answered == 1
+    send_opinion_for_member(session, world, application, 2, stance=Stance.REJECT, text=SECRET)
+    assert get_latest_round(session, application).tally.answered == 1
 
 
 @pytest.fixture
@@ -42,18 +46,18 @@ def member_page(live_server, open_page, enter, db_session):
     """A browser signed in as the first member of the group."""
 
     def make(**options):
-        base = live_server(asked)
-        page = open_page(base, **options)
+        base_url = live_server(load_preparation_round)
+        page = open_page(base_url, **options)
         user = db_session.scalars(select(User).where(User.email.like("gun.gruppmana@%"))).one()
-        who = actor_for(user)
+        actor = actor_for(user)
         db_session.commit()
-        enter(page, who)
+        enter(page, actor)
         return page
 
     return make
 
 
-def send(page):
+def send_opinion(page):
     page.get_by_role("button", name="Läs igenom och skicka").click()
     expect(page.get_by_role("heading", level=1)).to_have_text("Läs igenom yttrandet")
     page.get_by_role("button", name="Skicka yttrandet från Arbetsförmedlingen").click()
@@ -73,7 +77,7 @@ def test_rule_prep_an_opinion_saves_itself_and_shows_the_others_when_it_is_sent(
     expect(page.locator("[data-save-state]")).to_contain_text("Sparat")
     page.reload()
     expect(page.get_by_role("textbox", name="Skäl")).to_have_value("Sista året prövas senare.")
-    send(page)
+    send_opinion(page)
     axe(page)
 
 
@@ -82,4 +86,4 @@ def test_an_opinion_is_sent_without_scripts_on_a_narrow_screen(member_page):
     page.goto(ADDRESS)
     page.get_by_label("Avstyrker").check()
     page.get_by_role("textbox", name="Skäl").fill("För få deltagare.")
-    send(page)
+    send_opinion(page)

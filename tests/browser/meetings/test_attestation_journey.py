@@ -27,7 +27,7 @@ WRONG = "I § 63 saknas vem som ska svara för uppföljningen."
 ADDED = "Förbundschefen svarar för uppföljningen."
 
 
-def closed(session):
+def load_closed_meeting(session):
     """Play the meeting until it is closed and its minutes are written."""
     cast = load_association(session)
     meeting = seed_minutes_play.plan_meeting(cast)
@@ -40,35 +40,35 @@ def closed(session):
 def test_minutes_are_sent_back_corrected_signed_sealed_posted_and_archived(
     app, open_house, clock, tmp_path
 ):
-    house = open_house(closed)
+    house = open_house(load_closed_meeting)
     clock.stop("2016-11-21T10:00")
     helena = house.visitor("helena")
     ingrid = house.visitor("ingrid", width=820)
-    lock(helena, "§§ 57–70")
+    lock_minutes(helena, "§§ 57–70")
     the_chair_comments_and_is_ready(ingrid)
     clock.stop("2016-11-22T18:00")
     rolf = house.visitor("rolf", width=320)
     the_attester_sends_it_back(rolf)
     clock.stop("2016-11-23T09:00")
-    helena.come_back("helena")
+    helena.log_in_by_request("helena")
     the_secretary_corrects(helena)
-    lock(helena, "§§ 57–70")
+    lock_minutes(helena, "§§ 57–70")
     clock.stop("2016-11-23T12:00")
-    ingrid.come_back("ingrid")
-    rolf.come_back("rolf")
+    ingrid.log_in_by_request("ingrid")
+    rolf.log_in_by_request("rolf")
     the_chair_sees_what_changed(ingrid)
     for visitor in (ingrid, rolf, helena):
         sign(visitor)
     helena.goto(f"/sammantraden/{DAY}/justering", ATTESTATION)
     helena.told("Alla har justerat protokollet")
-    pdf = the_sealed_pdf(app, helena)
+    pdf = download_sealed_pdf(app, helena)
     anybody_checks_the_seal(house, pdf, tmp_path)
     the_notice_is_up(house, clock)
     the_notice_comes_down_by_itself(app, house, clock)
     the_year_is_archived(app, helena, tmp_path)
 
 
-def lock(helena, span):
+def lock_minutes(helena, span):
     helena.goto(f"/sammantraden/{DAY}/efter", "Efter mötet")
     helena.link("Lås protokollet", "Lås protokollet")
     helena.press(re.compile("^Lås protokollet och numrera"), ATTESTATION)
@@ -123,22 +123,22 @@ def sign(visitor):
     visitor.press(re.compile("^Justera protokollet"), "Protokoll från den 18 november 2016")
 
 
-def the_sealed_pdf(app, helena):
+def download_sealed_pdf(app, helena):
     with app.app_context():
         while run_next_export():
             pass
     helena.goto(f"/sammantraden/{DAY}/justering", ATTESTATION)
     helena.link("PDF med förbundets sigill", "Protokoll 2016-11-18, justerat som PDF")
-    with helena.page.expect_download() as taken:
+    with helena.page.expect_download() as download:
         helena.page.get_by_role("main").get_by_role("link", name="Hämta PDF:en").click()
-    return taken.value.path().read_bytes()
+    return download.value.path().read_bytes()
 
 
 def anybody_checks_the_seal(house, pdf, folder):
     file = folder / "protokoll.pdf"
     file.write_bytes(pdf)
     anyone = house.visitor()
-    for content, words in ((pdf, "Dokumentet är äkta"), (changed(pdf), "kan inte bekräftas")):
+    for content, words in ((pdf, "Dokumentet är äkta"), (flip_one_bit(pdf), "kan inte bekräftas")):
         file.write_bytes(content)
         anyone.goto("/kontrollera", "Kontrollera ett dokument")
         anyone.page.get_by_role("main").locator("input[type=file]").set_input_files(file)
@@ -146,7 +146,7 @@ def anybody_checks_the_seal(house, pdf, folder):
         anyone.told(re.compile(words))
 
 
-def changed(pdf):
+def flip_one_bit(pdf):
     middle = len(pdf) // 2
     return pdf[:middle] + bytes([pdf[middle] ^ 1]) + pdf[middle + 1 :]
 
@@ -163,18 +163,18 @@ def the_notice_is_up(house, clock):
 
 def the_notice_comes_down_by_itself(app, house, clock):
     clock.stop("2016-12-14T23:00")
-    in_the_worker(app, watched_from=datetime(2016, 11, 23, 11, tzinfo=UTC))
+    take_down_due_notices(app, watched_from=datetime(2016, 11, 23, 11, tzinfo=UTC))
     anyone = house.visitor()
     anyone.goto("/anslagstavla", "Anslagstavla")
     anyone.told("Styrelsens protokoll den 18 november 2016 är justerat")
     clock.stop("2016-12-15T00:05")
-    in_the_worker(app)
+    take_down_due_notices(app)
     anyone.goto("/anslagstavla", "Anslagstavla")
     heading = anyone.page.get_by_text("Styrelsens protokoll den 18 november 2016 är justerat")
     expect(heading).to_have_count(0)
 
 
-def in_the_worker(app, watched_from=None):
+def take_down_due_notices(app, watched_from=None):
     """Run the worker's take-down job, recording an unbroken watch since ``watched_from``."""
     with app.app_context(), db.new_session() as session, db.committing(session):
         if watched_from is not None:
@@ -188,14 +188,14 @@ def the_year_is_archived(app, helena, folder):
     with app.app_context():
         while run_next_export():
             pass
-    run = app.test_cli_runner()
-    exported = run.invoke(args=["archive", "export", "2016", "--out", str(folder / "arkiv")])
+    runner = app.test_cli_runner()
+    exported = runner.invoke(args=["archive", "export", "2016", "--out", str(folder / "arkiv")])
     assert exported.exit_code == 0, exported.output
-    found = next(path for path in (folder / "arkiv").iterdir() if path.is_dir())
-    assert run.invoke(args=["archive", "verify", str(found)]).exit_code == 0
-    verified = run.invoke(args=["audit", "verify", "--json"])
+    archive_dir = next(path for path in (folder / "arkiv").iterdir() if path.is_dir())
+    assert runner.invoke(args=["archive", "verify", str(archive_dir)]).exit_code == 0
+    verified = runner.invoke(args=["audit", "verify", "--json"])
     assert verified.exit_code == 0, verified.output
     assert json.loads(verified.output)
-    helena.come_back("helena")
+    helena.log_in_by_request("helena")
     helena.goto(f"/sammantraden/{DAY}/efter", "Efter mötet")
     helena.told("Nedtaget")

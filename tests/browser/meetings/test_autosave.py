@@ -27,7 +27,7 @@ DRAGGED_FILE = """() => {
 }"""
 
 
-def a_planned_meeting(session: Session) -> None:
+def load_planned_meeting(session: Session) -> None:
     """Load a meeting whose agenda is being written."""
     make.create_meeting(session, create_world(session))
 
@@ -35,7 +35,7 @@ def a_planned_meeting(session: Session) -> None:
 @pytest.fixture
 def page(live_server: Any, open_page: Any, enter: Any, clock: Any) -> Page:
     clock.stop("2017-02-15T09:00")
-    opened: Page = open_page(live_server(a_planned_meeting))
+    opened: Page = open_page(live_server(load_planned_meeting))
     enter(opened, Role.DIRECTOR)
     opened.goto(AGENDA)
     expect(opened.locator("html.js-ready")).to_be_attached()
@@ -73,14 +73,14 @@ def test_headings_are_typed_and_pasted_and_files_dropped(page: Page) -> None:
         expect(page.get_by_role("main")).to_contain_text(heading)
 
 
-def test_whoever_has_lost_the_seat_is_told_so(page: Page, app: Any) -> None:
+def test_autosave_reports_lost_access_after_the_seat_ends(page: Page, app: Any) -> None:
     with app.extensions["engine"].begin() as connection:
         connection.execute(update(Seat).values(valid_to=date(2017, 2, 14)))
     page.get_by_label(HEADING).fill("Ny lokal")
     expect(page.locator("[data-save-state]")).to_contain_text("Du har inte längre tillgång")
 
 
-def test_what_is_right_is_saved_beside_what_is_wrong(page: Page, axe: Any) -> None:
+def test_valid_fields_are_saved_although_another_is_invalid(page: Page, axe: Any) -> None:
     page.get_by_label(HEADING).press_sequentially("Ny lokal")
     page.get_by_label("Beräknad tid i minuter").press_sequentially("en stund")
     page.get_by_label("Bakgrund").press_sequentially("Varför")
@@ -103,17 +103,17 @@ def test_what_is_right_is_saved_beside_what_is_wrong(page: Page, axe: Any) -> No
 def test_a_button_pressed_while_it_saves_leaves_no_copy_behind(page: Page) -> None:
     page.get_by_label(HEADING).fill("Ny lokal")
     expect(page.locator("[data-save-state]")).to_have_text(SAVED)
-    held: list[Route] = []
+    paused_routes: list[Route] = []
 
     def hold(route: Route) -> None:
-        first = not held and route.request.method == "POST"
-        held.append(route) if first else route.continue_()
+        first = not paused_routes and route.request.method == "POST"
+        paused_routes.append(route) if first else route.continue_()
 
     page.route("**/dagordning/*", hold)
     page.get_by_role("textbox", name="Att-sats 1").fill("att hyra lokalen")
     expect(page.locator("[data-save-state]")).to_have_text("Skickar …")
     page.get_by_role("button", name="Flytta upp", exact=True).click()
-    held[0].continue_()
+    paused_routes[0].continue_()
 
     expect(page.get_by_label("Rubrik, ärende 1")).to_have_value("Ny lokal")
     assert page.evaluate("Object.keys(localStorage)") == []
@@ -124,10 +124,10 @@ def test_a_button_stays_under_the_mouse_until_it_is_released(page: Page) -> None
     page.get_by_label("Beräknad tid i minuter").press_sequentially("en stund")
     button = page.get_by_role("button", name="Flytta upp", exact=True)
     button.hover()
-    where = button.bounding_box()
-    with page.expect_response(lambda answer: answer.request.method == "POST"):
+    original_box = button.bounding_box()
+    with page.expect_response(lambda response: response.request.method == "POST"):
         page.mouse.down()  # leaving the field saves, and what is wrong is told in the row
     page.wait_for_function("() => new Promise((done) => setTimeout(done, 100, true))")
-    assert button.bounding_box() == where
+    assert button.bounding_box() == original_box
     page.mouse.up()
     expect(page.locator("[data-error-summary]")).to_contain_text("Skriv ett heltal")

@@ -26,26 +26,26 @@ CONFERENCE = "Nationell konferens i Malmö"
 
 @pytest.mark.parametrize("scripts", [True, False], ids=["with scripts", "without scripts"])
 def test_a_meeting_goes_from_an_empty_agenda_to_a_posted_notice(open_house, clock, scripts):
-    house = open_house(acts.association_only, scripts=scripts)
+    house = open_house(acts.load_association_only, scripts=scripts)
     clock.stop("2017-02-13T09:00")
     helena = house.visitor("helena")
     open_cases(helena)
-    plan(helena)
+    plan_meeting(helena)
     write_agenda(helena)
     clock.stop("2017-02-16T13:00")
     send_summons(helena)
     a_member_reads_the_summons(house)
     clock.stop("2017-02-24T08:55")
-    hold(helena)
+    open_meeting_and_record_attendance(helena)
     write_minutes(helena, scripts=scripts)
-    two_write_the_same(house, helena)
+    resolve_edit_conflict(house, helena)
     clock.stop("2017-02-24T14:40")
-    close(helena)
+    close_meeting(helena)
     clock.stop("2017-02-27T10:00")
-    lock(helena)
+    lock_minutes(helena)
     clock.stop("2017-03-02T10:00")
     attest(house, helena)
-    post_on_the_wall(helena)
+    record_member_postings(helena)
     the_public_reads_the_notice(house)
     take_extract(helena)
 
@@ -63,7 +63,7 @@ def open_cases(helena):
         helena.menu("Diarium", "Pågående")
 
 
-def plan(helena):
+def plan_meeting(helena):
     helena.menu("Möten", "Sammanträden")
     helena.link("Planera sammanträde", "Planera sammanträde")
     helena.fill("Datum", DAY)
@@ -85,16 +85,16 @@ def write_agenda(helena):
         if item.background or not item.fixed:
             write_item(helena, item)
     helena.goto(f"/sammantraden/{DAY}/dagordning", "Dagordning")
-    assert agenda.headings(helena) == [item.heading for item in seed_summons.ITEMS]
+    assert agenda.list_headings(helena) == [item.heading for item in seed_summons.ITEMS]
 
 
 def write_item(helena, item):
     agenda.open_item(helena, item.heading)
     helena.fill("Bakgrund", item.background)
     if item.fixed:
-        acts.clauses(helena, item.clauses)
+        acts.fill_clauses(helena, item.clauses)
     elif item.kind is seed_summons.ItemKind.DECISION:
-        acts.clauses(helena, [*item.clauses, "stryks igen"])
+        acts.fill_clauses(helena, [*item.clauses, "stryks igen"])
         helena.page.get_by_role("textbox", name=f"Att-sats {len(item.clauses) + 1}").focus()
         acts.remove_clause(helena, len(item.clauses) + 1)
     else:  # what only informs has no proposal
@@ -105,7 +105,9 @@ def write_item(helena, item):
     if item.counterpart:
         helena.select("Ärende i diariet", item.case)
     if item.papers:
-        agenda.attach(helena, {f"{x.title}.pdf": one_page_pdf(x.title) for x in item.papers})
+        agenda.attach(
+            helena, {f"{paper.title}.pdf": one_page_pdf(paper.title) for paper in item.papers}
+        )
         expect(helena.page.locator(".entry-open a.file")).to_contain_text(
             [paper.title for paper in item.papers]
         )
@@ -114,7 +116,7 @@ def write_item(helena, item):
 
 
 def send_summons(helena):
-    helena.come_back("helena")
+    helena.log_in_by_request("helena")
     helena.menu("Möten", "Sammanträden")
     helena.link("fredag 24 februari 2017", MEETING)
     helena.link("Granska och skicka kallelsen", "Granska kallelsen")
@@ -132,14 +134,14 @@ def a_member_reads_the_summons(house):
     karin.told(SUS)
 
 
-def hold(helena):
-    helena.come_back("helena")
+def open_meeting_and_record_attendance(helena):
+    helena.log_in_by_request("helena")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.link("Öppna sammanträdet", "Öppna sammanträdet")
     helena.press("Öppna sammanträdet", "Protokoll")
     helena.link("Gäster, distans och tjänstgöring", "Närvaro")
-    mark(helena, "Anneli Nyhlén", present=False)
-    mark(helena, "Rolf Hedqvist", present=True)
+    mark_attendance(helena, "Anneli Nyhlén", present=False)
+    mark_attendance(helena, "Rolf Hedqvist", present=True)
     helena.page.get_by_label("Rolf Hedqvist tjänstgör för").select_option(label="Anneli Nyhlén")
     helena.press("Spara närvaron", "Närvaro")
     helena.link(
@@ -159,7 +161,7 @@ def hold(helena):
     helena.told("Karin Wallmark")
 
 
-def mark(helena, name, *, present):
+def mark_attendance(helena, name, *, present):
     box = helena.page.get_by_label(f"Närvarande: {name}")
     box.set_checked(present)
 
@@ -174,7 +176,7 @@ def write_minutes(helena, *, scripts):
 
 
 def decide(helena, *, scripts):
-    acts.clauses(helena, SUS_DECISION)
+    acts.fill_clauses(helena, SUS_DECISION)
     helena.fill("Expedieras till", "Försäkringskassan")
     if scripts:
         expect(helena.page.locator("[data-save-state]")).to_have_text(acts.SAVED)
@@ -184,7 +186,7 @@ def add_other_question(helena):
     helena.page.get_by_label("Rubrik för en ny paragraf").fill(CONFERENCE)
     helena.page.get_by_label("Vad den nya paragrafen gäller").select_option(label="Information")
     helena.press("Lägg till paragrafen", "Protokoll")
-    acts.clauses(helena, ["anteckna informationen till protokollet"])
+    acts.fill_clauses(helena, ["anteckna informationen till protokollet"])
     helena.press("Spara")
     helena.open_paragraph("Godkännande av dagordning")
     helena.press("Skriv in tilläggen i beslutet")
@@ -193,7 +195,7 @@ def add_other_question(helena):
     )
 
 
-def two_write_the_same(house, helena):
+def resolve_edit_conflict(house, helena):
     """Helena and Jonas save the same §; she sees both texts, and nothing is lost."""
     jonas = house.visitor("jonas")
     for visitor in (jonas, helena):
@@ -208,9 +210,11 @@ def two_write_the_same(house, helena):
         helena.fill("Anteckningar efter beslutet", "Styrelsen tackar för informationen.")
         helena.press("Spara", "Någon annan har ändrat samma text")
     helena.told("Frågan om webbplatsen tas upp igen i maj.")
-    mine = helena.page.get_by_label("Din text")
-    expect(mine).to_have_text("Styrelsen tackar för informationen.")
-    mine.fill("Styrelsen tackar för informationen. Frågan om webbplatsen tas upp igen i maj.")
+    own_text_field = helena.page.get_by_label("Din text")
+    expect(own_text_field).to_have_text("Styrelsen tackar för informationen.")
+    own_text_field.fill(
+        "Styrelsen tackar för informationen. Frågan om webbplatsen tas upp igen i maj."
+    )
     helena.press("Spara min text", "Protokoll")
     helena.open_paragraph("Informationsärenden")
     expect(helena.field("Anteckningar efter beslutet")).to_have_text(
@@ -218,14 +222,14 @@ def two_write_the_same(house, helena):
     )
 
 
-def close(helena):
+def close_meeting(helena):
     helena.link("Avsluta sammanträdet", "Avsluta sammanträdet")
     helena.fill("Sammanträdet avslutas kl.", "14:35")
     helena.press("Avsluta sammanträdet", "Protokoll")
 
 
-def lock(helena):
-    helena.come_back("helena")
+def lock_minutes(helena):
+    helena.log_in_by_request("helena")
     helena.goto(f"/sammantraden/{DAY}/efter", "Efter mötet")
     helena.link("Lås protokollet", "Lås protokollet")
     helena.press(re.compile("^Lås protokollet och numrera"), "Justering av protokollet")
@@ -237,7 +241,7 @@ def attest(house, helena):
         signer = house.visitor(key)
         signer.link("Läs och justera", "Justering av protokollet")
         sign(signer)
-    helena.come_back("helena")
+    helena.log_in_by_request("helena")
     helena.link("Läs och justera", "Justering av protokollet")
     sign(helena)
     helena.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
@@ -249,7 +253,7 @@ def sign(signer):
     signer.press(re.compile("^Justera protokollet §"), "Protokoll från den 24 februari 2017")
 
 
-def post_on_the_wall(helena):
+def record_member_postings(helena):
     """The digital board has the notice already; the office records those of the three members."""
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.told(re.compile("^Anslaget är inte uppsatt på"))
@@ -274,17 +278,17 @@ def take_extract(helena):
     helena.link(re.compile("^Protokollsutdrag"), "Protokollsutdrag")
     helena.choose(f"§ 10 {SUS}")
     helena.press("Skapa protokollsutdrag", "Protokollsutdrag")
-    with helena.page.expect_download() as taken:
+    with helena.page.expect_download() as download:
         helena.page.get_by_role("link", name=re.compile(r"\.docx")).click()
-    words = text_of(taken.value.path().read_bytes())
-    assert SUS in words
-    assert "bevilja Medlefors" not in words
+    extract_text = extract_docx_text(download.value.path().read_bytes())
+    assert SUS in extract_text
+    assert "bevilja Medlefors" not in extract_text
     for clause in SUS_DECISION:
-        assert clause in words
+        assert clause in extract_text
     helena.place("Möten", "Beslutsförteckning", "Beslutsförteckning 2017")
     helena.told(re.compile("ställa sig bakom förslaget"))
 
 
-def text_of(docx):
+def extract_docx_text(docx):
     body = Document(io.BytesIO(docx)).element.body
     return " ".join(node.text or "" for node in body.iter() if node.tag.endswith("}t"))

@@ -6,7 +6,7 @@ from app.kernel.core.actor import Role
 from tests.factories import moving
 
 
-def test_minutes_are_brought_in_and_found_by_a_word(live_server, open_page, enter, axe, clock):
+def test_imported_minutes_are_searchable(live_server, open_page, enter, axe, clock):
     clock.stop("2025-11-03T09:00")
     page = open_page(live_server(moving.new_association), width=320)
     enter(page, Role.DIRECTOR)

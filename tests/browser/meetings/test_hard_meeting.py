@@ -34,36 +34,36 @@ DAY = hard_meeting.HELD
 MORNING = f"{DAY}T09:00"
 
 
-def opened(session: Session) -> None:
+def load_opened_meeting(session: Session) -> None:
     """Load the meeting when it has just been opened."""
-    play = hard_meeting.planned(session, create_world(session))
+    play = hard_meeting.plan_meeting(session, create_world(session))
     play.do(summoning.send_summons, after_version=0, late_accepted=True)
     play.do(open_meeting)
 
 
-def login(app: Flask, name: str) -> Any:
+def get_user(app: Flask, name: str) -> Any:
     """Return the user account of the person with this given name."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        found = session.scalars(select(Person).where(Person.given_name == name)).one().user
-        assert found is not None
+        user = session.scalars(select(Person).where(Person.given_name == name)).one().user
+        assert user is not None
         session.expunge_all()
-        return found
+        return user
 
 
 @pytest.fixture
 def come_in(app: Flask, enter: Callable[..., Any]) -> Callable[..., Visitor]:
     """``come_in(house, "Maj", width=820)`` gives somebody a browser of her or his own."""
 
-    def do(house: House, name: str, **options: Any) -> Visitor:
+    def open_browser(house: House, name: str, **options: Any) -> Visitor:
         visitor = house.visitor(**options)
-        enter(visitor.page, login(app, name))
+        enter(visitor.page, get_user(app, name))
         return visitor
 
-    return do
+    return open_browser
 
 
 @dataclass
-class Once:
+class OncePerPath:
     """Runs the page checks only on the first visit to each path."""
 
     look: Look
@@ -71,13 +71,13 @@ class Once:
 
     def __call__(self, page: Page) -> None:
         """Check the page unless its path has been visited."""
-        kind = re.sub(r"/\d+(?=/|$)", "/n", urlsplit(page.url).path)
-        if kind not in self.seen:
-            self.seen.add(kind)
+        path_pattern = re.sub(r"/\d+(?=/|$)", "/n", urlsplit(page.url).path)
+        if path_pattern not in self.seen:
+            self.seen.add(path_pattern)
             self.look(page)
 
 
-def written(session: Session) -> dict[str, Any]:
+def export_meeting_record(session: Session) -> dict[str, Any]:
     """Return the minutes, attendance and paragraphs of the meeting's export file."""
     document = json.loads(exchange.export_meeting(session, DAY))
     minutes = document["minutes"]
@@ -90,7 +90,7 @@ def written(session: Session) -> dict[str, Any]:
     }
 
 
-def look_back(maj: Visitor) -> None:
+def check_finished_pages(maj: Visitor) -> None:
     """Visit the attendance and minutes pages so that their final content is checked."""
     maj.goto(hard_play.ATTENDANCE, "Närvaro")
     for place in range(5, 5 + len(hard_meeting.ITEMS)):
@@ -102,12 +102,12 @@ def look_back(maj: Visitor) -> None:
 def played_by_services(app: Flask, clock: Any) -> dict[str, Any]:
     """The meeting's record when entered through the services; the database is rolled back."""
     clock.stop(MORNING)
-    kept.forget()  # a copied factory commits
+    kept.invalidate_history()  # a copied factory commits
     with app.app_context(), db.new_session() as session:
-        hard_meeting.played(session, create_world(session))
-        found = written(session)
+        hard_meeting.play_meeting(session, create_world(session))
+        record = export_meeting_record(session)
         session.rollback()
-    return found
+    return record
 
 
 @pytest.mark.parametrize("scripts", [True, False], ids=["with scripts", "without scripts"])
@@ -119,40 +119,40 @@ def test_the_secretary_writes_down_a_hard_meeting(
     played_by_services: dict[str, Any],
     scripts: bool,
 ) -> None:
-    maj = come_in(open_house(opened, scripts=scripts), "Maj")
-    every, maj.look = maj.look, Once(maj.look)
-    hard_play.play(maj, clock)
+    maj = come_in(open_house(load_opened_meeting, scripts=scripts), "Maj")
+    check_every_page, maj.look = maj.look, OncePerPath(maj.look)
+    hard_play.record_meeting(maj, clock)
     if scripts:
-        maj.look = every
-        look_back(maj)
+        maj.look = check_every_page
+        check_finished_pages(maj)
     with app.app_context(), db.new_session(read_only=True) as session:
-        found = written(session)
-    for part, whole in played_by_services.items():
-        for expected, there in zip(whole, found[part], strict=True):
-            assert there == expected, there
+        record = export_meeting_record(session)
+    for part, expected_entries in played_by_services.items():
+        for expected, actual in zip(expected_entries, record[part], strict=True):
+            assert actual == expected, actual
 
 
-def planned(session: Session) -> None:
+def load_planned_meeting(session: Session) -> None:
     """Load the meeting with its agenda written and nobody summoned."""
-    hard_meeting.planned(session, create_world(session))
+    hard_meeting.plan_meeting(session, create_world(session))
 
 
-def letter_to(app: Flask, name: str) -> str:
-    address = login(app, name).email
+def get_summons_email_body(app: Flask, name: str) -> str:
+    address = get_user(app, name).email
     with app.app_context(), db.new_session(read_only=True) as session:
-        mail = session.scalars(select(OutboxMessage).where(OutboxMessage.recipient == address))
-        return mail.one().body
+        emails = session.scalars(select(OutboxMessage).where(OutboxMessage.recipient == address))
+        return emails.one().body
 
 
-def address_after(words: str, letter: str) -> str:
+def extract_link_path(label: str, email_body: str) -> str:
     """Return the path of the URL that follows the label in an e-mail."""
-    found = re.search(rf"^{words}: (\S+)$", letter, re.MULTILINE)
-    assert found, letter
-    return urlsplit(found[1]).path
+    match = re.search(rf"^{label}: (\S+)$", email_body, re.MULTILINE)
+    assert match, email_body
+    return urlsplit(match[1]).path
 
 
 @pytest.mark.parametrize(("name", "width"), [("Kent", 820), ("Mia", 320)])
-def test_a_member_with_a_tablet_or_a_telephone_from_the_letter_to_the_big_screen(
+def test_member_on_a_small_screen_replies_reads_and_follows_the_meeting(
     open_house: Callable[..., House],
     app: Flask,
     come_in: Callable[..., Visitor],
@@ -161,39 +161,39 @@ def test_a_member_with_a_tablet_or_a_telephone_from_the_letter_to_the_big_screen
     width: int,
 ) -> None:
     clock.stop("2017-02-13T09:00")
-    house = open_house(planned)
-    every, house.look = house.look, Once(house.look)
+    house = open_house(load_planned_meeting)
+    check_every_page, house.look = house.look, OncePerPath(house.look)
     maj = come_in(house, "Maj")
     maj.goto(hard_play.MEETING, "Styrelsen")
     maj.link("Granska och skicka kallelsen", "Granska kallelsen")
     maj.press(re.compile(r"^Skicka kallelsen till \d+ personer$"))
-    letter = letter_to(app, name)
+    email_body = get_summons_email_body(app, name)
 
     member = house.visitor(width=width)
-    member.look = every
-    answers(member, letter)
-    reads(member, letter, login(app, name).email)
+    member.look = check_every_page
+    reply_by_email_link(member, email_body)
+    read_papers_by_email_link(member, email_body, get_user(app, name).email)
     maj_sees_the_answer(maj, name)
 
     clock.stop(MORNING)
     maj = come_in(house, "Maj")
     maj.goto(hard_play.ATTENDANCE, "Öppna sammanträdet")
     maj.press("Öppna sammanträdet", "Protokoll")
-    goes_on_after_login(member, hard_play.MEETING, login(app, name).email)
-    follows(member, maj, name)
+    open_via_login(member, hard_play.MEETING, get_user(app, name).email)
+    follow_big_screen(member, maj, name)
 
 
-def answers(member: Visitor, letter: str) -> None:
+def reply_by_email_link(member: Visitor, email_body: str) -> None:
     """Reply through the e-mail's link without logging in; opening it is not yet a reply."""
-    member.goto(address_after("Svara om du kommer", letter), "Kommer du till sammanträdet?")
+    member.goto(extract_link_path("Svara om du kommer", email_body), "Kommer du till sammanträdet?")
     member.press("Jag kommer", "Kommer du till sammanträdet?")
     member.told("Tack. Vi räknar med att du kommer.")
     member.told("Du kan ändra det tills sammanträdet öppnas.")
 
 
-def reads(member: Visitor, letter: str, email: str) -> None:
+def read_papers_by_email_link(member: Visitor, email_body: str, email: str) -> None:
     """Read the papers by the other link, log in on the way, and write a note of one's own."""
-    goes_on_after_login(member, address_after("Läs handlingarna", letter), email)
+    open_via_login(member, extract_link_path("Läs handlingarna", email_body), email)
     if urlsplit(member.page.url).path == hard_play.MEETING:
         member.link("Läs handlingarna", "Handlingar")
     expect(member.page.get_by_role("region", name=hard_play.APPLICATION)).to_be_visible()
@@ -206,9 +206,9 @@ def reads(member: Visitor, letter: str, email: str) -> None:
     expect(note).to_have_value("Fråga om samfinansieringen.")
 
 
-def goes_on_after_login(member: Visitor, address: str, email: str) -> None:
+def open_via_login(member: Visitor, url: str, email: str) -> None:
     """Open a URL that requires a login, and log in."""
-    member.goto(address, "Logga in")
+    member.goto(url, "Logga in")
     member.fill("E-postadress", email)
     member.fill("Lösenord", PASSWORD)
     member.press("Logga in")
@@ -221,21 +221,21 @@ def maj_sees_the_answer(maj: Visitor, name: str) -> None:
     expect(row).to_contain_text("Kommer")
 
 
-def follows(member: Visitor, maj: Visitor, name: str) -> None:
+def follow_big_screen(member: Visitor, maj: Visitor, name: str) -> None:
     """Follow the big screen while the secretary goes on, and see who is recused."""
-    hard_play.take_up(maj, hard_play.EXTENSION)
+    hard_play.go_to_paragraph_in_meeting_mode(maj, hard_play.EXTENSION)
     member.link("Storbildsvy", "Styrelsen")
-    shown = member.page.locator("[data-wall]")
-    expect(shown.get_by_role("heading", level=2)).to_have_text(hard_play.EXTENSION)
+    wall = member.page.locator("[data-wall]")
+    expect(wall.get_by_role("heading", level=2)).to_have_text(hard_play.EXTENSION)
     maj.link(re.compile("^Jäv$"), "Anteckna jäv")
     maj.select("Vem gäller det?", name)
     maj.press("Anteckna jävet")
-    expect(shown.get_by_text("Jäv", exact=True)).to_be_visible()
-    expect(shown).to_contain_text(name)
+    expect(wall.get_by_text("Jäv", exact=True)).to_be_visible()
+    expect(wall).to_contain_text(name)
     member.look(member.page)
-    hard_play.take_up(maj, hard_play.BUDGET)
-    expect(shown.get_by_role("heading", level=2)).to_have_text(hard_play.BUDGET)
-    expect(shown.get_by_text("Jäv", exact=True)).to_have_count(0)
+    hard_play.go_to_paragraph_in_meeting_mode(maj, hard_play.BUDGET)
+    expect(wall.get_by_role("heading", level=2)).to_have_text(hard_play.BUDGET)
+    expect(wall.get_by_text("Jäv", exact=True)).to_have_count(0)
 
 
 def test_motions_a_ballot_and_a_recusal_by_the_keyboard_alone(
@@ -245,41 +245,46 @@ def test_motions_a_ballot_and_a_recusal_by_the_keyboard_alone(
     clock: Any,
 ) -> None:
     clock.stop(MORNING)
-    maj = come_in(open_house(opened), "Maj")
-    maj.look = Once(maj.look)
+    maj = come_in(open_house(load_opened_meeting), "Maj")
+    maj.look = OncePerPath(maj.look)
     keys = Keys(maj)
     maj.goto(f"{hard_play.MEETING}/motet", "Mötesläge")
     maj.page.wait_for_load_state("networkidle")
     for _ in range(5):  # from § 1 to § 6
         keys.press("ArrowRight")
     expect(maj.page.locator("[data-room-sheet] h2")).to_have_text(hard_play.BUDGET)
-    recuses(keys)
-    moves(keys)
-    votes(keys)
+    record_recusal(keys)
+    record_motions(keys)
+    record_ballot(keys)
     clock.stop(f"{DAY}T12:05")
-    decides(keys)
+    record_decision_and_close(keys)
     with app.app_context(), db.new_session(read_only=True) as session:
         facts = queries.load_minutes(session, get_meeting_on(session, DAY).id)
-        at = facts.at(6)
-        here = at.deliberation
-        assert [(one.kind, len(one.movers)) for one in here.motions] == [
+        paragraph = facts.at(6)
+        deliberation = paragraph.deliberation
+        assert [(motion.kind, len(motion.movers)) for motion in deliberation.motions] == [
             (MotionKind.APPROVAL, 1),
             (MotionKind.REJECTION, 1),
         ]
-        assert sorted(choice for _, choice in here.ballots[0].votes) == ["no", "yes", "yes", "yes"]
-        assert at.clauses == ("anslå 110 000 kr",)
+        assert sorted(choice for _, choice in deliberation.ballots[0].votes) == [
+            "no",
+            "yes",
+            "yes",
+            "yes",
+        ]
+        assert paragraph.clauses == ("anslå 110 000 kr",)
         assert facts.closed_at is not None
 
 
-def recuses(keys: Keys) -> None:
+def record_recusal(keys: Keys) -> None:
     """Write down a recusal from meeting mode."""
     keys.follow(re.compile("^Jäv$"), "Anteckna jäv")
-    keys.reach_this(keys.visitor.field("Vem gäller det?"))
+    keys.tab_to_locator(keys.visitor.field("Vem gäller det?"))
     keys.page.keyboard.type("Kent")
     keys.send("Anteckna jävet", "Mötesläge")
 
 
-def moves(keys: Keys) -> None:
+def record_motions(keys: Keys) -> None:
     """Write in two motions, one after the other."""
     keys.follow(re.compile("^Yrkande$"), "Anteckna ett yrkande")
     keys.tick("Mia Brolin")
@@ -290,21 +295,21 @@ def moves(keys: Keys) -> None:
     keys.send("Spara yrkandet", "Mötesläge")
 
 
-def votes(keys: Keys) -> None:
+def record_ballot(keys: Keys) -> None:
     """Take a vote: everybody yes, then the one who is not."""
     keys.follow(re.compile("^Omröstning$"), "Anteckna en omröstning")
-    keys.reach("button", "Alla ja")
+    keys.tab_to("button", "Alla ja")
     keys.press("Enter")
     keys.choose(re.compile("^Ann Edvall"), "Nej")
     keys.send("Spara omröstningen", "Mötesläge")
     keys.visitor.told(re.compile("3 ja, 1 nej"))
 
 
-def decides(keys: Keys) -> None:
+def record_decision_and_close(keys: Keys) -> None:
     """Write the decision and close the meeting."""
     keys.page.wait_for_load_state("networkidle")
     expect(keys.page.locator("[data-room-sheet] h2")).to_have_text(hard_play.BUDGET)
-    keys.reach("textbox", "Att-sats 1")
+    keys.tab_to("textbox", "Att-sats 1")
     keys.press("Control+a")
     keys.page.keyboard.type("anslå 110 000 kr")
     keys.press("Control+Enter")

@@ -31,22 +31,22 @@ def open_meeting(session: Session) -> None:
     seed_minutes_play.mark_attendance(cast, meeting)
 
 
-def secretary(app: Any) -> Any:
+def get_secretary_user(app: Any) -> Any:
     """Return the login of Helena, who takes the minutes."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        found = session.scalars(select(Person).where(Person.given_name == "Helena")).one().user
-        assert found is not None
+        user = session.scalars(select(Person).where(Person.given_name == "Helena")).one().user
+        assert user is not None
         session.expunge_all()
-        return found
+        return user
 
 
-def paragraph(app: Any, place: int) -> Any:
+def get_stored_paragraph(app: Any, place: int) -> Any:
     with app.app_context(), Session(app.extensions["engine"]) as session:
         return queries.load_minutes(session, 1).at(place)
 
 
-def clauses(app: Any, place: int) -> tuple[str, ...]:
-    return paragraph(app, place).clauses
+def get_stored_clauses(app: Any, place: int) -> tuple[str, ...]:
+    return get_stored_paragraph(app, place).clauses
 
 
 @pytest.fixture
@@ -54,12 +54,12 @@ def writing(live_server: Any, open_page: Any, enter: Any, app: Any) -> Any:
     """``writing(javascript=True, width=1280)`` gives a page signed in as the secretary."""
     address = live_server(open_meeting)
 
-    def go(**options: Any) -> Page:
+    def open_as_secretary(**options: Any) -> Page:
         page: Page = open_page(address, **options)
-        enter(page, secretary(app))
+        enter(page, get_secretary_user(app))
         return page
 
-    return go
+    return open_as_secretary
 
 
 def test_the_keys_lead_through_the_paragraphs_and_save(writing: Any, app: Any, axe: Any) -> None:
@@ -70,7 +70,7 @@ def test_the_keys_lead_through_the_paragraphs_and_save(writing: Any, app: Any, a
     first = page.get_by_role("textbox", name="Att-sats 1")
     first.fill("förlänga tiden med ett år")
     expect(page.locator("[data-save-state]").first).to_have_text(SAVED)
-    assert clauses(app, 6)[0] == "förlänga tiden med ett år"
+    assert get_stored_clauses(app, 6)[0] == "förlänga tiden med ett år"
     for key, number in (("Control+Enter", 63), ("Alt+ArrowDown", 64), ("Alt+ArrowUp", 63)):
         page.keyboard.press(key)
         expect(opened).to_contain_text(f"§ {number}")
@@ -82,7 +82,7 @@ def test_what_is_typed_while_the_next_paragraph_opens_goes_into_it(writing: Any,
     page = writing()
     page.goto(f"{WRITE}/13")
     expect(page.locator("html.js-ready")).to_be_attached()
-    before = paragraph(app, 14).background.words
+    before = get_stored_paragraph(app, 14).background.words
     page.get_by_label("Bakgrund").fill("Första texten.")
 
     page.keyboard.press("Control+Enter")
@@ -91,8 +91,8 @@ def test_what_is_typed_while_the_next_paragraph_opens_goes_into_it(writing: Any,
     expect(page.locator(".entry-open h2").first).to_contain_text("§ 70")
     expect(page.get_by_label("Bakgrund")).to_contain_text("Andra texten, skriven direkt.")
     expect(page.locator("form[data-unsaved], [aria-busy]")).to_have_count(0)
-    assert paragraph(app, 13).background == "Första texten."
-    assert paragraph(app, 14).background == f"{before}Andra texten, skriven direkt."
+    assert get_stored_paragraph(app, 13).background == "Första texten."
+    assert get_stored_paragraph(app, 14).background == f"{before}Andra texten, skriven direkt."
 
 
 def test_one_key_takes_each_proposal_and_ticks_are_saved_as_they_are_made(writing: Any) -> None:
@@ -129,9 +129,9 @@ def test_rows_of_the_decision_are_added_moved_and_removed(writing: Any, app: Any
     page.get_by_role("button", name="Ta bort att-sats 1").click()
     page.get_by_role("button", name="Spara", exact=True).click()
     expect(page.get_by_text("§ 62 är sparad.")).to_be_visible()
-    kept = clauses(app, 6)
-    assert len(kept) == 3
-    assert kept[1] == "uppdra till kansliet att meddela insatserna"
+    stored_clauses = get_stored_clauses(app, 6)
+    assert len(stored_clauses) == 3
+    assert stored_clauses[1] == "uppdra till kansliet att meddela insatserna"
 
 
 @pytest.mark.parametrize("width", [320, 820])
@@ -158,7 +158,7 @@ def test_a_paragraph_is_written_without_script(writing: Any, app: Any) -> None:
     page.get_by_label("Att-sats 4").fill("underrätta insatserna")
     page.get_by_role("button", name="Klar, gå till § 63").click()
     expect(page.locator(".entry-open h2").first).to_contain_text("§ 63")
-    assert clauses(app, 6)[3] == "underrätta insatserna"
+    assert get_stored_clauses(app, 6)[3] == "underrätta insatserna"
 
 
 def test_every_page_of_attendance_is_accessible(writing: Any, axe: Any) -> None:

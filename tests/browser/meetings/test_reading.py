@@ -46,7 +46,7 @@ READY = re.compile("Allt på sidan kan läsas utan nät")
 SAVED = re.compile(r"^Sparat kl\. \d\d\.\d\d$")
 
 
-def board_with_papers(session: Session) -> None:
+def load_board_with_papers(session: Session) -> None:
     """Load a board that has been summoned to a meeting with a text, a picture and a PDF."""
     world = create_world(session)
     session.execute(update(Seat).values(valid_to=None))
@@ -74,21 +74,21 @@ def board_with_papers(session: Session) -> None:
     make.send_summons(session, world, meeting, link=f"https://klubba.example{DAY}")
 
 
-def login(app: Any, name: str) -> Any:
+def get_user(app: Any, name: str) -> Any:
     """Return the user account of the board member with this given name."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        found = session.scalars(select(Person).where(Person.given_name == name)).one().user
-        assert found is not None
+        user = session.scalars(select(Person).where(Person.given_name == name)).one().user
+        assert user is not None
         session.expunge_all()
-        return found
+        return user
 
 
-def notes(app: Any) -> list[str]:
+def list_stored_notes(app: Any) -> list[str]:
     with app.app_context(), Session(app.extensions["engine"]) as session:
         return list(session.scalars(select(PrivateNote.text).order_by(PrivateNote.id)))
 
 
-def change(app: Any, **values: Any) -> None:
+def change_item_and_resend_summons(app: Any, **values: Any) -> None:
     """Change the first item of the meeting's own, and send the summons again."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
         meeting = queries.get_meeting_on(session, HELD)
@@ -105,22 +105,22 @@ def change(app: Any, **values: Any) -> None:
         session.commit()
 
 
-def kept(page: Page) -> list[str]:
+def list_paper_caches(page: Page) -> list[str]:
     """Return the names of the browser's offline caches of papers."""
-    found: list[str] = page.evaluate("caches.keys()")
-    return [name for name in found if name.startswith("klubba-las:")]
+    cache_names: list[str] = page.evaluate("caches.keys()")
+    return [name for name in cache_names if name.startswith("klubba-las:")]
 
 
-def eventually(page: Page, asked: str) -> None:
+def wait_until_true(page: Page, expression: str) -> None:
     """Poll a JavaScript expression on the page until it is true."""
     for _ in range(50):
-        if page.evaluate(asked):
+        if page.evaluate(expression):
             return
         page.wait_for_timeout(100)
-    raise AssertionError(asked)
+    raise AssertionError(expression)
 
 
-def nothing_given(page: Page) -> None:
+def expect_papers_unavailable_offline(page: Page) -> None:
     """Assert that loading the papers offline fails, in the browser or the service worker."""
     with pytest.raises(Exception, match=r"net::ERR_(INTERNET_DISCONNECTED|FAILED)"):
         page.goto(PAGE)
@@ -129,23 +129,23 @@ def nothing_given(page: Page) -> None:
 @pytest.fixture
 def reader(live_server: Any, open_page: Any, enter: Any, app: Any, clock: Any) -> Any:
     """``reader(width=1280)`` gives a page signed in as a member, on the page of papers."""
-    address = live_server(board_with_papers)
+    address = live_server(load_board_with_papers)
 
-    def go(name: str = "Kent", **options: Any) -> Page:
+    def open_as(name: str = "Kent", **options: Any) -> Page:
         page: Page = open_page(address, **options)
-        enter(page, login(app, name))
+        enter(page, get_user(app, name))
         page.goto(PAGE)
         return page
 
-    return go
+    return open_as
 
 
-def item(page: Page, number: int) -> Any:
+def locate_item(page: Page, number: int) -> Any:
     """Return one item of the page."""
     return page.get_by_role("region", name=re.compile(f"samverkan {number}$"))
 
 
-def own_note(page: Page, number: int) -> Any:
+def open_note_field(page: Page, number: int) -> Any:
     """Return the field of one's own note, opened when there is nothing in it yet."""
     field = page.get_by_label(f"Min anteckning till ärende {number}", exact=True)
     if not field.is_visible():
@@ -167,30 +167,32 @@ def test_everything_can_be_read_without_network_and_what_is_written_is_sent_late
     expect(page.locator("[data-worker]")).to_have_text(re.compile("^Ingen kontakt"))
     assert page.evaluate("getComputedStyle(document.querySelector('.reading')).maxWidth") != "none"
 
-    picture = item(page, 2).locator("img")
+    picture = locate_item(page, 2).locator("img")
     expect(picture).to_be_visible()
     picture.evaluate("image => image.decode()")
     assert picture.evaluate("image => image.naturalWidth") == 1
-    item(page, 1).get_by_role("link", name="Läs bilaga").click()
+    locate_item(page, 1).get_by_role("link", name="Läs bilaga").click()
     expect(page.locator("body")).to_contain_text("Underlaget i sin helhet")
     page.go_back()
     # Without a screen chromium downloads a PDF rather than showing it: its bytes are what counts.
-    paper = item(page, 3).get_by_role("link", name=re.compile("bilaga 3", re.IGNORECASE)).first
+    paper = (
+        locate_item(page, 3).get_by_role("link", name=re.compile("bilaga 3", re.IGNORECASE)).first
+    )
     assert paper.evaluate(FETCHED) == [200, list(PAPERS[2][1])]
 
-    note = own_note(page, 5)
+    note = open_note_field(page, 5)
     note.fill("Fråga hur det går")
     note.press("Tab")
     expect(page.locator("[data-save-state]")).to_contain_text("Ingen kontakt")
     page.reload()
     expect(page.locator("html.js-ready")).to_be_attached()
-    note = own_note(page, 5)
+    note = open_note_field(page, 5)
     expect(note).to_have_value("Fråga hur det går")
-    assert notes(app) == []
+    assert list_stored_notes(app) == []
 
     page.context.set_offline(False)
     expect(page.locator("[data-save-state]")).to_have_text(SAVED)
-    assert notes(app) == ["Fråga hur det går"]
+    assert list_stored_notes(app) == ["Fråga hur det går"]
     page.reload()
     expect(note).to_have_value("Fråga hur det går")
 
@@ -201,37 +203,37 @@ def test_a_note_without_network_is_sent_from_whichever_page_is_opened_next(
     page = reader()
     expect(page.locator("[data-worker]")).to_have_text(READY)
     page.context.set_offline(True)
-    own_note(page, 5).fill("Fråga hur det går")
-    own_note(page, 5).press("Tab")
+    open_note_field(page, 5).fill("Fråga hur det går")
+    open_note_field(page, 5).press("Tab")
     expect(page.locator("[data-save-state]")).to_contain_text("Ingen kontakt")
     page.goto("about:blank")
     page.context.set_offline(False)
-    assert notes(app) == []
+    assert list_stored_notes(app) == []
 
     page.goto("/oversikt")
-    eventually(
+    wait_until_true(
         page, f"async () => (await (await caches.match('{PAGE}')).text()).includes('hur det går')"
     )
-    assert notes(app) == ["Fråga hur det går"]
+    assert list_stored_notes(app) == ["Fråga hur det går"]
     assert "hur det går" not in page.evaluate("JSON.stringify(localStorage)")
 
 
-def test_what_a_browser_may_clear_is_said(reader: Any) -> None:
+def test_page_warns_that_the_browser_may_clear_its_cache(reader: Any) -> None:
     page = reader()
     expect(page.locator("[data-worker]")).to_have_text(READY)
     expect(page.locator("[data-worker]")).to_contain_text("Öppna sidan igen dagen före")
 
 
-def test_what_was_saved_is_on_the_page_that_is_kept(reader: Any, app: Any) -> None:
+def test_cached_page_includes_the_saved_note(reader: Any, app: Any) -> None:
     page = reader()
     expect(page.locator("[data-worker]")).to_have_text(READY)
     page.reload()  # from now on what is written goes through the worker
     expect(page.locator("[data-worker]")).to_have_text(READY)
-    note = own_note(page, 5)
+    note = open_note_field(page, 5)
     note.fill("Skrivet med nät")
     note.press("Tab")
     expect(page.locator("[data-save-state]")).to_have_text(SAVED)
-    eventually(
+    wait_until_true(
         page,
         """async () => {
             const name = (await caches.keys()).find((one) => one.startsWith("klubba-las:"));
@@ -246,48 +248,48 @@ def test_what_was_saved_is_on_the_page_that_is_kept(reader: Any, app: Any) -> No
     note.press("Tab")
     page.context.set_offline(False)
     expect(page.locator("[data-save-state]")).to_have_text(SAVED)
-    assert notes(app) == ["Skrivet utan nät"]
+    assert list_stored_notes(app) == ["Skrivet utan nät"]
 
 
-def test_logging_out_takes_away_what_was_kept(reader: Any) -> None:
+def test_logout_clears_the_offline_cache(reader: Any) -> None:
     page = reader()
     expect(page.locator("[data-worker]")).to_have_text(READY)
-    assert len(kept(page)) == 1
-    acts.open_own(page)
+    assert len(list_paper_caches(page)) == 1
+    acts.open_user_menu(page)
     page.get_by_role("button", name="Logga ut").click()
     expect(page.get_by_text("Du är utloggad.")).to_be_visible()
-    eventually(page, "async () => (await caches.keys()).length === 0")
+    wait_until_true(page, "async () => (await caches.keys()).length === 0")
     assert (
         page.evaluate("navigator.serviceWorker.getRegistrations().then((all) => all.length)") == 0
     )
     page.context.set_offline(True)
-    nothing_given(page)
+    expect_papers_unavailable_offline(page)
 
 
-def test_nobody_is_given_what_another_has_read(reader: Any, enter: Any, app: Any) -> None:
+def test_offline_cache_is_not_shared_between_users(reader: Any, enter: Any, app: Any) -> None:
     page = reader()
     expect(page.locator("[data-worker]")).to_have_text(READY)
-    (first,) = kept(page)
+    (first,) = list_paper_caches(page)
     page.context.clear_cookies()  # the login has lapsed, nobody has logged out
-    enter(page, login(app, "Mia"))
+    enter(page, get_user(app, "Mia"))
     page.goto("/oversikt")
-    eventually(page, "async () => (await caches.keys()).length === 0")
+    wait_until_true(page, "async () => (await caches.keys()).length === 0")
     page.context.set_offline(True)
-    nothing_given(page)
+    expect_papers_unavailable_offline(page)
     page.context.set_offline(False)
     page.goto(PAGE)
     expect(page.locator("[data-worker]")).to_have_text(READY)
-    (second,) = kept(page)
+    (second,) = list_paper_caches(page)
     assert first != second
 
 
-def test_who_may_no_longer_read_keeps_nothing(reader: Any) -> None:
+def test_losing_access_clears_the_offline_cache(reader: Any) -> None:
     page = reader()
     expect(page.locator("[data-worker]")).to_have_text(READY)
     page.context.clear_cookies()
     page.goto(PAGE)
     expect(page.get_by_role("heading", level=1)).to_contain_text("Logga in")
-    eventually(page, "async () => (await caches.keys()).length === 0")
+    wait_until_true(page, "async () => (await caches.keys()).length === 0")
 
 
 def test_papers_of_a_meeting_of_two_days_stay_until_the_second_has_ended(
@@ -304,18 +306,18 @@ def test_papers_of_a_meeting_of_two_days_stay_until_the_second_has_ended(
     page.goto("/oversikt")
     page.goto(PAGE)
     expect(page.locator("[data-worker]")).to_have_text(READY)
-    assert len(kept(page)) == 1
+    assert len(list_paper_caches(page)) == 1
     page.clock.set_fixed_time("2037-02-22T08:00:00+01:00")
     page.goto("/oversikt")
-    eventually(page, "async () => (await caches.keys()).length === 0")
+    wait_until_true(page, "async () => (await caches.keys()).length === 0")
 
 
-def test_after_the_meeting_nothing_is_kept(reader: Any) -> None:
+def test_offline_cache_is_cleared_after_the_meeting(reader: Any) -> None:
     page = reader()
     expect(page.locator("[data-worker]")).to_have_text(READY)
     page.clock.set_fixed_time("2037-02-21T08:00:00+01:00")
     page.goto("/oversikt")
-    eventually(page, "async () => (await caches.keys()).length === 0")
+    wait_until_true(page, "async () => (await caches.keys()).length === 0")
 
 
 @pytest.mark.parametrize("width", [1280, 820, 320])
@@ -329,12 +331,12 @@ def test_the_page_fits_and_the_list_follows(reader: Any, axe: Any, width: int) -
     contents = page.get_by_role("navigation", name="Innehåll")
     contents.get_by_role("link", name="samverkan 6").click()
     expect(page.locator("[data-contents] a[aria-current]")).to_contain_text("samverkan 6")
-    expect(item(page, 6).get_by_role("heading", level=2)).to_be_in_viewport()
+    expect(locate_item(page, 6).get_by_role("heading", level=2)).to_be_in_viewport()
     page.reload()
     expect(page.get_by_role("button", name="Störst text")).to_have_attribute("aria-pressed", "true")
 
 
-def test_by_keyboard_alone(reader: Any, app: Any) -> None:
+def test_note_is_written_by_keyboard_alone(reader: Any, app: Any) -> None:
     page = reader()
     expect(page.locator("html.js-ready")).to_be_attached()
     page.get_by_role("navigation", name="Innehåll").get_by_role("link").nth(5).focus()
@@ -347,14 +349,14 @@ def test_by_keyboard_alone(reader: Any, app: Any) -> None:
     page.keyboard.type("Skrivet med tangenterna")
     page.keyboard.press("Tab")
     expect(page.locator("[data-save-state]")).to_have_text(SAVED)
-    assert notes(app) == ["Skrivet med tangenterna"]
+    assert list_stored_notes(app) == ["Skrivet med tangenterna"]
 
 
 def test_what_has_changed_is_marked_until_it_is_read(reader: Any, app: Any, axe: Any) -> None:
     page = reader()
-    change(app, background="Något helt annat.")
+    change_item_and_resend_summons(app, background="Något helt annat.")
     page.reload()
-    expect(item(page, 1)).to_contain_text("Ändrat sedan du läste: bakgrunden")
+    expect(locate_item(page, 1)).to_contain_text("Ändrat sedan du läste: bakgrunden")
     axe(page)
     page.get_by_role("button", name="Markera allt som läst").click()
     expect(page.get_by_text("Allt är markerat som läst.")).to_be_visible()
@@ -363,10 +365,10 @@ def test_what_has_changed_is_marked_until_it_is_read(reader: Any, app: Any, axe:
 
 def test_without_script_a_note_is_saved_by_its_button(reader: Any, app: Any) -> None:
     page = reader(javascript=False, width=320)
-    own_note(page, 5).fill("Utan skript")
+    open_note_field(page, 5).fill("Utan skript")
     page.get_by_role("button", name="Spara anteckningen till ärende 5", exact=True).click()
     expect(page.get_by_text("Anteckningen är sparad.")).to_be_visible()
-    assert notes(app) == ["Utan skript"]
+    assert list_stored_notes(app) == ["Utan skript"]
     page.get_by_role("button", name="Större text").click()
     expect(page.locator(".reading-storre")).to_be_visible()
 
@@ -374,7 +376,7 @@ def test_without_script_a_note_is_saved_by_its_button(reader: Any, app: Any) -> 
 def test_notes_are_printed_only_when_wanted(reader: Any) -> None:
     page = reader()
     expect(page.locator("html.js-ready")).to_be_attached()
-    own_note(page, 5).fill("Till pappret")
+    open_note_field(page, 5).fill("Till pappret")
     on_paper = page.get_by_text("Till pappret").and_(page.locator("[data-paper-of]"))
     page.emulate_media(media="print")
     expect(on_paper).to_be_hidden()

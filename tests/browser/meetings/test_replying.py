@@ -25,7 +25,7 @@ HELD = date(2017, 2, 24)
 DAY = f"/sammantraden/{HELD}"
 
 
-def summoned_board(session: Session) -> None:
+def load_summoned_board(session: Session) -> None:
     """Load a board that has been summoned to a meeting."""
     world = create_world(session)
     make.send_summons(session, world, make.create_meeting(session, world))
@@ -34,19 +34,19 @@ def summoned_board(session: Session) -> None:
 @pytest.fixture
 def address(live_server: Any, clock: Any) -> str:
     """The server's base URL, nine days before the meeting."""
-    found: str = live_server(summoned_board)
-    return found
+    base_url: str = live_server(load_summoned_board)
+    return base_url
 
 
-def login(app: Any, name: str) -> Any:
+def get_user(app: Any, name: str) -> Any:
     """Return the user account of the person with this given name."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        found = session.scalars(select(Person).where(Person.given_name == name)).one().user
+        user = session.scalars(select(Person).where(Person.given_name == name)).one().user
         session.expunge_all()
-        return found
+        return user
 
 
-def link(app: Any, name: str) -> str:
+def build_reply_path(app: Any, name: str) -> str:
     """Return the reply link that the person's summons e-mail contains."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
         person = session.scalars(select(Person).where(Person.given_name == name)).one()
@@ -56,48 +56,48 @@ def link(app: Any, name: str) -> str:
 
 @pytest.mark.parametrize("javascript", [True, False])
 @pytest.mark.parametrize("width", [1280, 320])
-def test_a_no_from_the_letter_asks_the_substitute_whose_yes_is_foreseen(
+def test_declining_by_email_link_asks_the_substitute_who_then_counts(
     address: str, open_page: Any, enter: Any, app: Any, axe: Any, width: int, javascript: bool
 ) -> None:
-    look = axe if javascript else lambda _page: None
+    check_page = axe if javascript else lambda _page: None
     kent: Page = open_page(address, width=width, javascript=javascript)
-    kent.goto(link(app, "Kent"))
-    look(kent)
+    kent.goto(build_reply_path(app, "Kent"))
+    check_page(kent)
     kent.get_by_text("Lägg till ett meddelande").click()
     kent.get_by_label("Meddelande till kansliet").fill("Är bortrest")
     kent.get_by_role("button", name="Jag kan inte komma").click()
     expect(kent.get_by_text("Tack för beskedet att du inte kan komma.")).to_be_visible()
-    look(kent)
+    check_page(kent)
 
     hans: Page = open_page(address, width=width, javascript=javascript)
-    enter(hans, login(app, "Hans"))
+    enter(hans, get_user(app, "Hans"))
     hans.goto("/oversikt")
     hans.get_by_role("link", name="Svara om du kan tjänstgöra för Kent Arvidsson").click()
     expect(hans.get_by_text("Kent Arvidsson kan inte komma")).to_be_visible()
-    look(hans)
+    check_page(hans)
     hans.get_by_role("button", name="Jag deltar på distans").click()
     expect(hans.get_by_text("Du tjänstgör för Kent Arvidsson.")).to_be_visible()
-    look(hans)
+    check_page(hans)
 
     maj: Page = open_page(address, width=width, javascript=javascript)
-    enter(maj, login(app, "Maj"))
+    enter(maj, get_user(app, "Maj"))
     maj.goto(DAY)
     expect(maj.get_by_text("Inte beslutsför än: 1 av 5 har svarat att de kommer")).to_be_visible()
     maj.get_by_role("link", name="har inte svarat än").click()
     expect(maj.get_by_text("Hans Jonsered tjänstgör")).to_be_visible()
     expect(maj.get_by_text("Är bortrest")).to_be_visible()
-    look(maj)
+    check_page(maj)
     maj.get_by_role("link", name="Registrera svar från Ann Edvall").click()
-    look(maj)
+    check_page(maj)
     maj.get_by_label("Kommer", exact=True).check()
     maj.get_by_role("button", name="Spara svaret").click()
     expect(maj.get_by_role("heading", level=1)).to_have_text(re.compile("^Svar på kallelsen"))
     expect(maj.get_by_text("registrerat av Maj Lindell")).to_be_visible()
 
 
-def test_by_keyboard_alone_the_letter_is_answered(address: str, open_page: Any, app: Any) -> None:
+def test_summons_is_answered_by_keyboard_alone(address: str, open_page: Any, app: Any) -> None:
     page: Page = open_page(address)
-    page.goto(link(app, "Ann"))
+    page.goto(build_reply_path(app, "Ann"))
     page.get_by_text("Lägg till ett meddelande").focus()
     page.keyboard.press("Tab")
     expect(page.get_by_role("button", name="Jag kommer")).to_be_focused()
@@ -105,30 +105,32 @@ def test_by_keyboard_alone_the_letter_is_answered(address: str, open_page: Any, 
     expect(page.get_by_text("Ditt svar: Kommer")).to_be_visible()
 
 
-def test_a_link_that_leads_nowhere_is_readable(address: str, open_page: Any, axe: Any) -> None:
+def test_invalid_reply_link_shows_an_accessible_error_page(
+    address: str, open_page: Any, axe: Any
+) -> None:
     page: Page = open_page(address, width=320)
     page.goto("/sammantraden/svar/nagot-annat")
     expect(page.get_by_role("heading", level=1)).to_have_text("Länken kan inte användas")
     axe(page)
 
 
-def board_without_logins(session: Session) -> None:
+def load_board_with_papers_by_link(session: Session) -> None:
     world = create_world(session)
     allowed = replace(get_charter(session), papers_by_link=True)
     change_settings(session, actor=None, charter=allowed)
     make.send_summons(session, world, make.create_seed_meeting(session, world))
 
 
-def test_ones_own_link_opens_an_annex_on_a_telephone(live_server, clock, app, open_page, axe):
-    page = open_page(live_server(board_without_logins), width=320)
+def test_personal_link_opens_an_annex_on_a_phone(live_server, clock, app, open_page, axe):
+    page = open_page(live_server(load_board_with_papers_by_link), width=320)
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        own, *_ = by_link.map_personal_links(
+        personal_url, *_ = by_link.map_personal_links(
             session, queries.get_meeting_on(session, HELD)
         ).values()
 
-    page.goto(urlsplit(own).path)
+    page.goto(urlsplit(personal_url).path)
     axe(page)
-    with page.expect_download() as fetched:
+    with page.expect_download() as download:
         page.locator("main a[href*='/bilaga/']").first.click()
 
-    assert fetched.value.path().stat().st_size > 0
+    assert download.value.path().stat().st_size > 0

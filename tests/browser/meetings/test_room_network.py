@@ -21,16 +21,16 @@ from tests.browser.holding import (
     NOTES,
     OFFLINE,
     ROOM,
-    copies,
-    cut,
-    enter,
-    heading,
-    in_session,
-    leave,
-    nothing_is_kept,
-    state,
-    step,
-    stored,
+    block_post_requests,
+    leave_page_and_unblock,
+    list_local_copies,
+    load_meeting_in_session,
+    load_stored_minutes,
+    locate_heading,
+    locate_save_state,
+    open_meeting_mode,
+    step_to_paragraph,
+    wait_until_no_local_copies,
 )
 
 
@@ -49,90 +49,90 @@ def at_the_meeting(clock: Any) -> None:
 def test_what_is_written_without_network_in_several_paragraphs_reaches_the_server(
     open_house: Callable[..., House], app: Any
 ) -> None:
-    helena = enter(open_house(in_session))
+    helena = open_meeting_mode(open_house(load_meeting_in_session))
     helena.fill(NOTES, "Skrivet med nät.")
     helena.context.set_offline(True)
     helena.fill(NOTES, "Skrivet utan nät.")
-    step(helena, "^Nästa", 6)
-    expect(state(helena)).to_contain_text(OFFLINE)
+    step_to_paragraph(helena, "^Nästa", 6)
+    expect(locate_save_state(helena)).to_contain_text(OFFLINE)
     helena.page.get_by_role("button", name="Lägg till en att-sats").click()
     helena.page.keyboard.type("återkomma i maj")
-    step(helena, "^Nästa", 7)
+    step_to_paragraph(helena, "^Nästa", 7)
     helena.fill(NOTES, "Den tredje paragrafen.")
-    expect(state(helena)).to_contain_text(OFFLINE)
+    expect(locate_save_state(helena)).to_contain_text(OFFLINE)
     helena.page.get_by_text("Alla paragrafer").click()
     expect(helena.page.locator("[data-room-unsent]:not([hidden])")).to_have_count(3)
-    assert len(copies(helena)) == 3
+    assert len(list_local_copies(helena)) == 3
 
     helena.context.set_offline(False)
-    expect(state(helena)).to_have_text(acts.SAVED)
+    expect(locate_save_state(helena)).to_have_text(acts.SAVED)
     expect(helena.page.locator("[data-unsaved]")).to_have_count(0)
-    nothing_is_kept(helena)
-    facts = stored(app)
+    wait_until_no_local_copies(helena)
+    facts = load_stored_minutes(app)
     assert facts.at(5).notes == "Skrivet utan nät."
     assert facts.at(6).clauses[-1] == "återkomma i maj"
     assert facts.at(7).notes == "Den tredje paragrafen."
     helena.goto(ROOM)
-    expect(heading(helena)).to_have_text(seed_summons.ITEMS[6].heading)
+    expect(locate_heading(helena)).to_have_text(seed_summons.ITEMS[6].heading)
 
 
 def test_a_page_that_was_closed_without_network_sends_what_it_kept_when_it_is_opened_again(
     open_house: Callable[..., House], app: Any
 ) -> None:
-    helena = enter(open_house(in_session))
-    cut(helena)
-    before = stored(app).at(5).clauses
+    helena = open_meeting_mode(open_house(load_meeting_in_session))
+    block_post_requests(helena)
+    before = load_stored_minutes(app).at(5).clauses
     helena.page.get_by_role("button", name="Ta bort att-sats 1").click()
     helena.fill(NOTES, "Skrivet i den första.")
-    step(helena, "^Nästa", 6)
+    step_to_paragraph(helena, "^Nästa", 6)
     helena.page.get_by_role("button", name="Ta bort att-sats 1").click()
     helena.fill(NOTES, "Skrivet i den andra.")
-    expect(state(helena)).to_contain_text(OFFLINE)
-    leave(helena)
+    expect(locate_save_state(helena)).to_contain_text(OFFLINE)
+    leave_page_and_unblock(helena)
 
     helena.goto(ROOM, "Mötesläge")
 
-    nothing_is_kept(helena)
-    facts = stored(app)
+    wait_until_no_local_copies(helena)
+    facts = load_stored_minutes(app)
     assert facts.at(5).notes == "Skrivet i den första."
     assert facts.at(6).notes == "Skrivet i den andra."
     assert facts.at(5).clauses == before[1:]
     assert facts.at(6).clauses == ()
 
 
-def test_a_save_whose_answer_is_lost_is_no_conflict_with_oneself(
+def test_lost_save_response_causes_no_edit_conflict(
     open_house: Callable[..., House], app: Any
 ) -> None:
-    helena = enter(open_house(in_session))
-    lost = []
+    helena = open_meeting_mode(open_house(load_meeting_in_session))
+    lost_responses = []
 
     def lose(route: Any) -> None:
-        if not lost:
-            lost.append(route.fetch())  # the server saves, and nobody hears of it
+        if not lost_responses:
+            lost_responses.append(route.fetch())  # the server saves, and nobody hears of it
             route.abort()
         else:
             route.continue_()
 
     helena.page.route(f"**{ROOM}", lose)
     helena.fill(NOTES, "Första meningen.")
-    expect(state(helena)).to_contain_text(OFFLINE)
+    expect(locate_save_state(helena)).to_contain_text(OFFLINE)
     helena.fill(NOTES, "Första meningen. Andra meningen.")
-    expect(state(helena)).to_have_text(acts.SAVED, timeout=20_000)
-    assert lost
-    assert stored(app).at(5).notes == "Första meningen. Andra meningen."
+    expect(locate_save_state(helena)).to_have_text(acts.SAVED, timeout=20_000)
+    assert lost_responses
+    assert load_stored_minutes(app).at(5).notes == "Första meningen. Andra meningen."
 
 
 def test_a_copy_that_somebody_has_written_over_is_shown_beside_the_other_text(
     open_house: Callable[..., House],
 ) -> None:
-    house = open_house(in_session)
-    helena, jonas = enter(house), enter(house, "jonas")
-    cut(helena)
+    house = open_house(load_meeting_in_session)
+    helena, jonas = open_meeting_mode(house), open_meeting_mode(house, "jonas")
+    block_post_requests(helena)
     helena.fill(NOTES, "Helenas rader på tåget.")
-    expect(state(helena)).to_contain_text(OFFLINE)
-    leave(helena)
+    expect(locate_save_state(helena)).to_contain_text(OFFLINE)
+    leave_page_and_unblock(helena)
     jonas.fill(NOTES, "Jonas rader i rummet.")
-    expect(state(jonas)).to_have_text(acts.SAVED)
+    expect(locate_save_state(jonas)).to_have_text(acts.SAVED)
 
     helena.goto(ROOM, "Mötesläge")
     expect(helena.field(NOTES)).to_have_text("Jonas rader i rummet.")
@@ -145,59 +145,59 @@ def test_a_copy_that_somebody_has_written_over_is_shown_beside_the_other_text(
 def test_local_copies_are_nobody_elses_and_go_away_at_logout(
     open_house: Callable[..., House],
 ) -> None:
-    house = open_house(in_session)
-    helena = enter(house)
-    cut(helena)
+    house = open_house(load_meeting_in_session)
+    helena = open_meeting_mode(house)
+    block_post_requests(helena)
     helena.fill(NOTES, "Bara för Helena.")
-    expect(state(helena)).to_contain_text(OFFLINE)
+    expect(locate_save_state(helena)).to_contain_text(OFFLINE)
     helena.context.clear_cookies()  # the login is gone, and the copy is left on the device
-    leave(helena)
+    leave_page_and_unblock(helena)
 
     helena.log_in("jonas")
     helena.goto(ROOM, "Mötesläge")
     expect(helena.field(NOTES)).to_have_text("")
     expect(helena.page.get_by_text("som inte hann sparas")).to_have_count(0)
-    assert len(copies(helena)) == 1
-    acts.open_own(helena.page)
+    assert len(list_local_copies(helena)) == 1
+    acts.open_user_menu(helena.page)
     helena.press("Logga ut", "Logga in")
-    assert copies(helena) == []
+    assert list_local_copies(helena) == []
 
 
-def test_a_login_that_lapses_in_the_middle_of_the_meeting_costs_no_word(
+def test_session_expiry_during_the_meeting_loses_no_text(
     open_house: Callable[..., House], app: Any
 ) -> None:
-    helena = enter(open_house(in_session))
+    helena = open_meeting_mode(open_house(load_meeting_in_session))
     with Session(app.extensions["engine"]) as session:
         session.execute(update(LoginSession).values(revoked_at=kernel_clock.now()))
         session.commit()
     helena.fill(NOTES, "Skrivet i den femte.")
-    step(helena, "^Nästa", 6)
+    step_to_paragraph(helena, "^Nästa", 6)
     helena.fill(NOTES, "Skrivet i den sjätte.")
-    expect(state(helena)).to_contain_text("Inloggningen har gått ut")
+    expect(locate_save_state(helena)).to_contain_text("Inloggningen har gått ut")
     helena.press("Spara", "Logga in igen")
     helena.fill("E-postadress", "helena@klubba.example")
     helena.fill("Lösenord", acts.PASSWORD)
     helena.press("Logga in och fortsätt")
     if helena.page.get_by_role("button", name="Spara").count():
         helena.press("Spara", "Mötesläge")
-    nothing_is_kept(helena)
-    facts = stored(app)
+    wait_until_no_local_copies(helena)
+    facts = load_stored_minutes(app)
     assert facts.at(5).notes == "Skrivet i den femte."
     assert facts.at(6).notes == "Skrivet i den sjätte."
 
 
-def test_the_ordinary_editor_puts_back_and_sends_what_was_kept(
+def test_minutes_editor_restores_and_sends_its_local_copy(
     open_house: Callable[..., House], app: Any
 ) -> None:
-    helena = open_house(in_session).visitor("helena")
+    helena = open_house(load_meeting_in_session).visitor("helena")
     address = f"{MEETING}/protokoll/skriv/5"
     helena.goto(address)
-    cut(helena)
+    block_post_requests(helena)
     helena.fill(NOTES, "Skrivet på tåget.")
-    expect(state(helena)).to_have_text(OFFLINE)
-    leave(helena)
+    expect(locate_save_state(helena)).to_have_text(OFFLINE)
+    leave_page_and_unblock(helena)
     helena.goto(address)
     expect(helena.field(NOTES)).to_have_text("Skrivet på tåget.")
-    expect(state(helena)).to_have_text(acts.SAVED)
-    assert stored(app).at(5).notes == "Skrivet på tåget."
-    assert copies(helena) == []
+    expect(locate_save_state(helena)).to_have_text(acts.SAVED)
+    assert load_stored_minutes(app).at(5).notes == "Skrivet på tåget."
+    assert list_local_copies(helena) == []

@@ -15,7 +15,7 @@ from app.kernel.core import clock as kernel_clock
 from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
 from tests.browser import acts
-from tests.browser.acts import association_only
+from tests.browser.acts import load_association_only
 from tests.factories.applications import create_application
 
 PASSWORD = "sju blåa båtar gungar"
@@ -23,8 +23,8 @@ CALL = "Medel för insatser 2017"
 BOTH = pytest.mark.parametrize("scripts", [True, False], ids=["with scripts", "without scripts"])
 
 
-def an_open_call(session):
-    association_only(session)
+def load_open_call(session):
+    load_association_only(session)
     session.add(
         Call(
             title=CALL,
@@ -38,25 +38,25 @@ def an_open_call(session):
     )
 
 
-def one_on_paper(session):
-    an_open_call(session)
+def load_paper_application(session):
+    load_open_call(session)
     session.flush()
     create_application(session, on_paper=True)
 
 
-def letter_to(app, address):
+def get_latest_email_link(app, address):
     """Return the link in the latest mail to somebody."""
     with app.app_context(), db.new_session(read_only=True) as session:
-        rows = select(OutboxMessage.body).where(OutboxMessage.recipient == address)
-        body = session.scalars(rows.order_by(OutboxMessage.id.desc())).first()
-    found = re.search(r"https?://[^/\s]+(/\S+)", body)
-    assert found
-    return found[1]
+        query = select(OutboxMessage.body).where(OutboxMessage.recipient == address)
+        body = session.scalars(query.order_by(OutboxMessage.id.desc())).first()
+    match = re.search(r"https?://[^/\s]+(/\S+)", body)
+    assert match
+    return match[1]
 
 
 @BOTH
 def test_a_stranger_asks_for_a_link_and_begins(app, open_house, clock, scripts):
-    house = open_house(an_open_call, scripts=scripts)
+    house = open_house(load_open_call, scripts=scripts)
     eva = house.visitor()
     eva.goto("/")
     eva.link("Se vad ni kan söka för", "Sök medel")
@@ -70,7 +70,7 @@ def test_a_stranger_asks_for_a_link_and_begins(app, open_house, clock, scripts):
     eva.fill("Efternamn", "Ek")
     eva.press("Skicka länken till mig", "Kontrollera din e-post")
 
-    link = letter_to(app, "eva.ek@skolan.example")
+    link = get_latest_email_link(app, "eva.ek@skolan.example")
     eva.goto(link, "Påbörja er ansökan")
     eva.press("Gå vidare och välj lösenord", "Välj ett lösenord")
     eva.fill("Nytt lösenord", PASSWORD)
@@ -89,8 +89,8 @@ def test_a_stranger_asks_for_a_link_and_begins(app, open_house, clock, scripts):
 
 
 @BOTH
-def test_the_office_sends_in_what_came_on_paper(open_house, clock, scripts):
-    helena = open_house(one_on_paper, scripts=scripts).visitor("helena")
+def test_office_submits_a_paper_application(open_house, clock, scripts):
+    helena = open_house(load_paper_application, scripts=scripts).visitor("helena")
     helena.goto("/ansokningar/1", "Vägen vidare")
     helena.link("Fyll i ansökan", "Kontrollera ansökan")
     helena.told("Ansökan är komplett")

@@ -21,15 +21,17 @@ def test_a_participant_answers_on_a_phone_and_hands_it_to_the_next(
     live_server, open_page, axe, clock, db_session
 ):
     director = actor_for(create_world(db_session).director)
-    link = surveys.opened(db_session, director)
+    link = surveys.create_open_survey(db_session, director)
     link.survey.translations = {"ar": {FIRST.text: "هل الدعم مفيد؟"}}
     db_session.commit()
     server, address = live_server(), f"/svara/{link.code}"
     page = open_page(server, width=320, javascript=False, has_touch=True)
 
     page.goto(address)
-    for one in QUESTIONS:
-        page.get_by_role("group", name=one.text).get_by_text(one.answers[-1], exact=True).tap()
+    for question in QUESTIONS:
+        page.get_by_role("group", name=question.text).get_by_text(
+            question.answers[-1], exact=True
+        ).tap()
     page.get_by_role("group", name=YES_OR_NO.text).get_by_text("Hoppa över frågan").tap()
     page.get_by_text("Kvinna", exact=True).tap()
     page.get_by_role("button", name="Skicka svaren").tap()
@@ -44,28 +46,28 @@ def test_a_participant_answers_on_a_phone_and_hands_it_to_the_next(
     expect(page.get_by_role("heading")).to_have_text("Tack för dina svar!")
     assert page.context.cookies() == []
 
-    large = open_page(server, width=320)
+    large_text_page = open_page(server, width=320)
     for language in ("sv", "ar"):
-        large.goto(f"{address}?sprak={language}")
-        axe(large)
-        large.evaluate("document.documentElement.style.fontSize = '200%'")
-        assert large.evaluate("document.documentElement.scrollWidth") <= 320
+        large_text_page.goto(f"{address}?sprak={language}")
+        axe(large_text_page)
+        large_text_page.evaluate("document.documentElement.style.fontSize = '200%'")
+        assert large_text_page.evaluate("document.documentElement.scrollWidth") <= 320
 
-    large.get_by_role("radio").first.check()
-    large.keyboard.press("Enter")  # as many do to choose; it must not send
-    large.wait_for_timeout(300)
-    expect(large.get_by_role("radio", checked=True)).to_have_count(1)
+    large_text_page.get_by_role("radio").first.check()
+    large_text_page.keyboard.press("Enter")  # as many do to choose; it must not send
+    large_text_page.wait_for_timeout(300)
+    expect(large_text_page.get_by_role("radio", checked=True)).to_have_count(1)
 
-    found = surveys.closed(db_session, director, link)
-    assert (found.sheets(), found.sheets(Gender.WOMEN)) == (2, 1)
-    assert (found.answers(FIRST), found.answers(YES_OR_NO)) == ([1, 0, 0, 0, 0, 1], [0, 0])
+    results = surveys.close_survey(db_session, director, link)
+    assert (results.sheets(), results.sheets(Gender.WOMEN)) == (2, 1)
+    assert (results.answers(FIRST), results.answers(YES_OR_NO)) == ([1, 0, 0, 0, 0, 1], [0, 0])
 
 
-def test_a_paper_bundle_is_typed_in_pasted_and_put_right(
+def test_paper_bundle_is_typed_pasted_and_corrected(
     live_server, open_page, enter, axe, clock, db_session
 ):
     director = actor_for(create_world(db_session).director)
-    link = surveys.opened(db_session, director)
+    link = surveys.create_open_survey(db_session, director)
     db_session.commit()
     page = open_page(live_server())
     enter(page, director)
@@ -73,12 +75,14 @@ def test_a_paper_bundle_is_typed_in_pasted_and_put_right(
     page.get_by_role("link", name="Enkät 2017").click()
     page.get_by_role("table").get_by_role("link", name="Deltagare, pågående").click()
     page.get_by_role("link", name="Registrera papperssvar").click()
-    women, men = (page.get_by_role("group", name=one, exact=True) for one in ("Kvinnor", "Män"))
+    women, men = (
+        page.get_by_role("group", name=group_name, exact=True) for group_name in ("Kvinnor", "Män")
+    )
 
     women.get_by_label("Antal blanketter").fill("5")
     women.get_by_label("Aldrig").first.focus()
-    for typed in "000134":
-        page.keyboard.type(typed)
+    for digit in "000134":
+        page.keyboard.type(digit)
         page.keyboard.press("Tab")
     men.get_by_label("Antal blanketter").fill("3")
     page.wait_for_selector(".js-ready")
@@ -92,6 +96,6 @@ def test_a_paper_bundle_is_typed_in_pasted_and_put_right(
     page.get_by_role("button", name="Spara sammanställningen").click()
     expect(page.get_by_text("Sammanställning 1 med 8 blanketter är sparad.")).to_be_visible()
 
-    found = surveys.closed(db_session, director, link)
-    assert found.answers(FIRST, Gender.WOMEN) == [0, 0, 0, 1, 3, 1]
-    assert found.answers(YES_OR_NO, Gender.MEN) == [1, 2]
+    results = surveys.close_survey(db_session, director, link)
+    assert results.answers(FIRST, Gender.WOMEN) == [0, 0, 0, 1, 3, 1]
+    assert results.answers(YES_OR_NO, Gender.MEN) == [1, 2]

@@ -7,38 +7,38 @@ import re
 from playwright.sync_api import expect
 
 from tests.browser import acts
-from tests.browser.meetings.test_chain import text_of
+from tests.browser.meetings.test_chain import extract_docx_text
 from tests.factories.year_documents import SCAN, sie
 
 PLAN, REPORT = "Verksamhetsplan och budget 2017", "Årsredovisning 2017"
 
 
 def test_a_year_goes_from_an_empty_budget_to_a_signed_annual_report(open_house, clock):
-    house = open_house(acts.association_only)
+    house = open_house(acts.load_association_only)
     clock.stop("2016-11-01T09:00")
     helena = house.visitor("helena")
     write_budget(helena)
-    begin(helena, PLAN)
-    write_what_is_missing(helena)
-    freeze(helena, PLAN)
-    decide(house, helena, clock, PLAN, "2016-11-18")
+    start_document(helena, PLAN)
+    write_missing_sections(helena)
+    lock_document(helena, PLAN)
+    adopt_at_meeting(house, helena, clock, PLAN, "2016-11-18")
     helena.goto("/budget/2017", "Budget 2017")
     helena.told(re.compile("Fastställd"))
 
     clock.stop("2018-02-20T09:00")
-    helena.come_back("helena")
-    read_in_books(helena)
-    begin(helena, REPORT)
-    write_with_a_field(helena)
-    write_what_is_missing(helena)
-    freeze(helena, REPORT)
-    decide(house, helena, clock, REPORT, "2018-03-16")
+    helena.log_in_by_request("helena")
+    import_books(helena)
+    start_document(helena, REPORT)
+    write_section_with_placeholder(helena)
+    write_missing_sections(helena)
+    lock_document(helena, REPORT)
+    adopt_at_meeting(house, helena, clock, REPORT, "2018-03-16")
     clock.move(minutes=5)
     the_board_signs(house, helena)
 
-    with helena.page.expect_download() as taken:
+    with helena.page.expect_download() as download:
         helena.page.get_by_role("link", name="Hämta som Word").click()
-    words = " ".join(text_of(taken.value.path().read_bytes()).split())
+    report_text = " ".join(extract_docx_text(download.value.path().read_bytes()).split())
     for expected in (
         "Resultatet blev 100 000 kr",
         "950 000",  # what was typed in the budget
@@ -46,7 +46,7 @@ def test_a_year_goes_from_an_empty_budget_to_a_signed_annual_report(open_house, 
         "Skrev under 2018-03-16 digitalt",
         "Skrev under 2018-03-16 på papper",
     ):
-        assert expected in words
+        assert expected in report_text
 
 
 def write_budget(helena):
@@ -59,7 +59,7 @@ def write_budget(helena):
     helena.press("Spara budgeten", "Budget 2017")
 
 
-def read_in_books(helena):
+def import_books(helena):
     helena.place("Ekonomi", "Bokföring", "Bokföring")
     file = {"name": "2017.se", "mimeType": "text/plain", "buffer": sie(2017)}
     helena.field("Fil från den som bokför").set_input_files(file)
@@ -74,12 +74,12 @@ def open_document(helena, title):
     helena.link(title, title)
 
 
-def begin(helena, title):
+def start_document(helena, title):
     open_document(helena, title)
     helena.press("Skapa utkast", title)
 
 
-def write_with_a_field(helena):
+def write_section_with_placeholder(helena):
     helena.link(re.compile("^Händelser av väsentlig"), "Händelser av väsentlig betydelse")
     text = helena.field("Text")
     text.fill("Resultatet blev , som {{budgeten}} sade.")
@@ -92,26 +92,26 @@ def write_with_a_field(helena):
     helena.press("Spara och visa")
     helena.told(re.compile(r"Resultatet blev 100\s000\skr\."))
     helena.page.get_by_role("link", name=REPORT, exact=True).click()
-    helena.arrive(REPORT)
+    helena.wait_for_page(REPORT)
 
 
-def write_what_is_missing(helena):
+def write_missing_sections(helena):
     title = helena.page.get_by_role("heading", level=1).inner_text()
     while helena.page.get_by_role("link", name="Skriv: ").count():
         helena.link("Skriv: ")
         helena.fill("Text", "Så var det under {{ar}}.")
         helena.press(re.compile("^Klart"))
         helena.page.get_by_role("link", name=title, exact=True).click()
-        helena.arrive(title)
+        helena.wait_for_page(title)
 
 
-def freeze(helena, title):
+def lock_document(helena, title):
     helena.link("Granska och lås", "Granska och lås")
     helena.press("Lås dokumentet", title)
     helena.told("Låst förslag")
 
 
-def decide(house, helena, clock, title, day):
+def adopt_at_meeting(house, helena, clock, title, day):
     """Plan a meeting, put the document on its agenda, hold it and have the minutes attested."""
     helena.menu("Möten", "Sammanträden")
     helena.link("Planera sammanträde", "Planera sammanträde")
@@ -125,9 +125,9 @@ def decide(house, helena, clock, title, day):
     helena.link("Granska och skicka kallelsen", "Granska kallelsen")
     helena.press(re.compile(r"^Skicka kallelsen till \d+ personer$"))
     clock.stop(f"{day}T09:00")
-    hold(helena, day)
+    hold_meeting(helena, day)
     clock.stop(f"{day}T13:00")
-    close(helena)
+    close_meeting(helena)
     helena.goto(f"/sammantraden/{day}/efter", "Efter mötet")
     helena.link("Lås protokollet", "Lås protokollet")
     helena.press(re.compile("^Lås protokollet och numrera"), "Justering av protokollet")
@@ -137,8 +137,8 @@ def decide(house, helena, clock, title, day):
         signer.press(re.compile("^Justera protokollet §"))
 
 
-def hold(helena, day):
-    helena.come_back("helena")
+def hold_meeting(helena, day):
+    helena.log_in_by_request("helena")
     helena.goto(f"/sammantraden/{day}", "Styrelsen")
     helena.link("Öppna sammanträdet", "Öppna sammanträdet")
     helena.press("Öppna sammanträdet", "Protokoll")
@@ -153,7 +153,7 @@ def hold(helena, day):
     helena.press("Besluta enligt förslagen")
 
 
-def close(helena):
+def close_meeting(helena):
     helena.link("Avsluta sammanträdet", "Avsluta sammanträdet")
     helena.fill("Sammanträdet avslutas kl.", "11:30")
     helena.press("Avsluta sammanträdet", "Protokoll")

@@ -15,7 +15,7 @@ from app.kernel.core.actor import Role
 from app.kernel.health import heartbeat
 from app.kernel.health.conditions import CheckResult, HealthState
 from app.meetings.minutes.services import freezing
-from tests.browser.looks import Looks
+from tests.browser.looks import PageChecker
 from tests.factories import cycle
 from tests.factories.people import create_world
 
@@ -31,26 +31,42 @@ FOUND = [
 ]
 
 
-def late_commissions(session: Session) -> None:
+def load_late_commissions(session: Session) -> None:
     """Load an office with four thousand commissions that nobody has reported in time."""
     world = create_world(session)
-    actor, meeting = cycle.office(world), cycle.drafted(session, world)
-    first = cycle.facts(session, meeting).paragraphs[-1]
-    given = {"what": "ta fram en plan", "to_words": "kansliet", "due_on": date(2017, 1, 31)}
-    services.give_commission(session, actor=actor, meeting=meeting, paragraph_id=first.id, **given)
+    actor, meeting = cycle.office(world), cycle.create_closed_meeting(session, world)
+    paragraph = cycle.load_minutes_facts(session, meeting).paragraphs[-1]
+    commission_fields = {
+        "what": "ta fram en plan",
+        "to_words": "kansliet",
+        "due_on": date(2017, 1, 31),
+    }
+    services.give_commission(
+        session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, **commission_fields
+    )
     version = freezing.freeze_minutes(session, actor=actor, meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(session, meeting, version, user)
     session.flush()
-    more = {"paragraph_id": first.id, "given_at": cycle.AFTERNOON, "given_by": "Maj", **given}
-    rows = [{**more, "what": f"ta fram en plan {number}"} for number in range(3999)]
+    row_fields = {
+        "paragraph_id": paragraph.id,
+        "given_at": cycle.AFTERNOON,
+        "given_by": "Maj",
+        **commission_fields,
+    }
+    rows = [{**row_fields, "what": f"ta fram en plan {number}"} for number in range(3999)]
     session.execute(insert(Commission), rows)
 
 
-def test_the_office_takes_in_what_is_late_and_what_stands_still(
-    live_server: Any, open_page: Any, enter: Any, looks_with_scripts: Looks, clock: Any, app: Any
+def test_dashboard_shows_overdue_tasks_and_failed_health_checks(
+    live_server: Any,
+    open_page: Any,
+    enter: Any,
+    looks_with_scripts: PageChecker,
+    clock: Any,
+    app: Any,
 ) -> None:
-    address = live_server(late_commissions)
+    address = live_server(load_late_commissions)
     with app.app_context(), Session(app.extensions["engine"]) as session:
         heartbeat.save_report(session, FOUND)
         session.commit()

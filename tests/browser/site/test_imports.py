@@ -10,7 +10,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.browser import acts
-from tests.browser.association.test_set_up import PASSWORD, log_in, nothing
+from tests.browser.association.test_set_up import PASSWORD, load_nothing, log_in
 from tests.factories import moving, people
 from tests.factories.moving import DATA
 
@@ -26,18 +26,20 @@ def count_clicks(visitor) -> list[None]:
     return clicks
 
 
-def pick(visitor, label, *paths):
-    with visitor.page.expect_file_chooser() as asked:
+def choose_files(visitor, label, *paths):
+    with visitor.page.expect_file_chooser() as file_chooser:
         visitor.field(label).click()
-    asked.value.set_files(paths)
+    file_chooser.value.set_files(paths)
 
 
-def drop(visitor, path):
+def drop_path(visitor, path):
     """Drop a folder on the page, as from the desktop."""
-    browser = visitor.context.new_cdp_session(visitor.page)
-    data = {"items": [], "files": [str(path)], "dragOperationsMask": 1}
+    cdp_session = visitor.context.new_cdp_session(visitor.page)
+    drag_data = {"items": [], "files": [str(path)], "dragOperationsMask": 1}
     for step in ("dragEnter", "dragOver", "drop"):
-        browser.send("Input.dispatchDragEvent", {"type": step, "x": 300, "y": 300, "data": data})
+        cdp_session.send(
+            "Input.dispatchDragEvent", {"type": step, "x": 300, "y": 300, "data": drag_data}
+        )
 
 
 @pytest.fixture
@@ -49,7 +51,7 @@ def folder(tmp_path):
     shutil.copy(DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx", tmp_path / "Protokoll")
     later = docx.Document(tmp_path / "Protokoll" / "Protokoll 2025-02-14.docx")
     for run in (run for paragraph in later.paragraphs for run in paragraph.runs):
-        text = re.sub(r"§\s(\d)\b", lambda found: f"§ {int(found[1]) + 7}", run.text)
+        text = re.sub(r"§\s(\d)\b", lambda match: f"§ {int(match[1]) + 7}", run.text)
         run.text = text.replace("2025-02-", "2025-05-")
     later.save(tmp_path / "Protokoll" / "Protokoll 2025-05-14.docx")
     (tmp_path / "Protokoll" / "~$Protokoll.docx").write_bytes(b"\x00")
@@ -57,23 +59,23 @@ def folder(tmp_path):
     return tmp_path
 
 
-def test_a_whole_office_moves_in_and_sends_its_first_summons(open_house, clock, folder):
+def test_office_imports_its_files_and_sends_its_first_summons(open_house, clock, folder):
     clock.stop("2025-11-03T09:00")
-    tuva = open_house(nothing).visitor()
+    tuva = open_house(load_nothing).visitor()
     clicks = count_clicks(tuva)
 
-    set_up(tuva)
-    move_in(tuva, folder)
+    set_up_association(tuva)
+    import_folder(tuva, folder)
     tuva.goto("/forbundet/nummer")
     tuva.told("Nästa blir § 57")
     tuva.told("Nästa blir 2025-14")
-    dress(tuva)
-    summon(tuva)
+    upload_letterhead(tuva)
+    send_first_summons(tuva)
 
     assert 10 < len(clicks) <= 28  # six of them say what the three sorts of files are
 
 
-def set_up(tuva):
+def set_up_association(tuva):
     tuva.goto("/", "Kom igång med Klubba")
     tuva.link("Börja", "Förbundet")
     tuva.fill("Förbundets namn", "Samordningsförbundet Björkådalen")
@@ -95,9 +97,9 @@ def set_up(tuva):
     tuva.press("Skapa förbundet", acts.OVERVIEW)
 
 
-def move_in(tuva, folder):
+def import_folder(tuva, folder):
     tuva.link("Importera", "Importera")
-    drop(tuva, folder / "Protokoll")
+    drop_path(tuva, folder / "Protokoll")
     tuva.told("Välj vad du vill importera")  # the dropped files wait for it
     tuva.page.get_by_role("radio", name="Tidigare protokoll").check()
     tuva.press("Förhandsgranska", REVIEW)
@@ -105,7 +107,7 @@ def move_in(tuva, folder):
         tuva.press("Lägg till fler filer")
         tuva.page.get_by_role("radio", name=kind).check()
         with tuva.turning(REVIEW):
-            drop(tuva, folder / name)
+            drop_path(tuva, folder / name)
     tuva.told("Budget.xls är i ett format som inte kan läsas här")
     tuva.told("Åkerblad, Ann-Sofi | Ordf.")
     tuva.press("Spara allt", SAVED)
@@ -117,15 +119,15 @@ def move_in(tuva, folder):
     expect(tuva.page.get_by_label("Länk till")).to_have_count(9)
 
 
-def dress(tuva):
+def upload_letterhead(tuva):
     tuva.menu("Översikt", acts.OVERVIEW)
     tuva.link("Ladda upp logotyp och brevmall", "Logotyp och brevmall")
-    pick(tuva, "Brevmall", DATA / "7-brevmall" / "Brevmall.docx")
+    choose_files(tuva, "Brevmall", DATA / "7-brevmall" / "Brevmall.docx")
     tuva.press("Ladda upp och visa", "Logotyp och brevmall")
     tuva.told("Brevmall.docx")
 
 
-def summon(tuva):
+def send_first_summons(tuva):
     tuva.menu("Översikt", acts.OVERVIEW)
     tuva.link("Planera det första sammanträdet", "Planera sammanträde")
     tuva.fill("Dag", "2025-11-28")
@@ -138,7 +140,7 @@ def summon(tuva):
     tuva.told("Kallelsen är registrerad.")
 
 
-def seven_members(session):
+def load_association_with_seven_members(session):
     moving.new_association(session, password=PASSWORD)
     for name in ("Forsby kommun", "Älvby kommun"):
         people.create_member(session, name)
@@ -146,7 +148,7 @@ def seven_members(session):
 
 def test_fourteen_people_are_typed_in_at_most_thirty_clicks(open_house, clock):
     clock.stop("2025-11-03T09:00")
-    tuva = open_house(seven_members).visitor()
+    tuva = open_house(load_association_with_seven_members).visitor()
     clicks = count_clicks(tuva)
     tuva.goto("/logga-in")
     log_in(tuva, ADDRESS)
@@ -169,16 +171,16 @@ def test_fourteen_people_are_typed_in_at_most_thirty_clicks(open_house, clock):
 
 
 @pytest.mark.parametrize("scripts", [True, False], ids=["with scripts", "without scripts"])
-def test_a_list_is_corrected_saved_and_taken_back(open_house, clock, tmp_path, scripts):
+def test_imported_list_is_corrected_saved_and_undone(open_house, clock, tmp_path, scripts):
     clock.stop("2025-11-03T09:00")
-    tuva = open_house(seven_members, scripts=scripts).visitor()
+    tuva = open_house(load_association_with_seven_members, scripts=scripts).visitor()
     tuva.goto("/logga-in")
     log_in(tuva, ADDRESS)
     (tmp_path / "fler.txt").write_text("Bo Alm, ersättare 1, AF, bo@af.example, från 2025-01-01")
 
     tuva.own("Importera")
     tuva.page.get_by_role("radio", name="Personer").check()
-    pick(tuva, "Filer", tmp_path / "fler.txt")
+    choose_files(tuva, "Filer", tmp_path / "fler.txt")
     tuva.fill("Eller klistra in", "Namn\tRoll\tPart\tFrån\nAnna Karin Ek\tKassör\tFK\t2025-01-01")
     tuva.press("Förhandsgranska", REVIEW)
     anna = tuva.page.get_by_role("group", name="Anna Karin Ek")

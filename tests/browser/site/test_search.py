@@ -10,7 +10,7 @@ from tests.support.people import make_association
 FIELD = "#sok-allt"
 
 
-def focused(page) -> str:
+def get_focused_selector(page) -> str:
     return f"#{page.evaluate('document.activeElement.id')}"
 
 
@@ -22,7 +22,7 @@ def test_a_slash_leads_to_the_field_and_enter_to_the_page(live_server, open_page
     page.wait_for_selector("html.js-ready")
 
     page.keyboard.press("/")
-    assert focused(page) == FIELD
+    assert get_focused_selector(page) == FIELD
     page.keyboard.type("a/b")
     page.keyboard.press("Enter")
 

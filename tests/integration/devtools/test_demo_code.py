@@ -15,7 +15,7 @@ from tests.conftest import Clock
 from tests.factories.people import create_association
 
 
-def test_the_code_of_the_moment_is_printed_in_the_demonstration_only(
+def test_demo_code_prints_the_current_code_only_in_the_demo(
     app: Flask, db_session: Session, clock: Clock
 ) -> None:
     create_association(db_session)

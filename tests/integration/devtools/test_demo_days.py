@@ -17,7 +17,7 @@ def test_every_meeting_but_todays_has_a_working_day_of_its_own(clock, today):
     clock.stop(f"{today}T12:00")
     player = Player(MagicMock())
 
-    days = [player.next_day(one.days) for one in MEETINGS]
+    days = [player.next_day(meeting.days) for meeting in MEETINGS]
 
     assert days == sorted(set(days))
     assert not [day for day in days if is_day_off(day) and day != date.fromisoformat(today)]

@@ -16,10 +16,10 @@ from app.documents.sealing.services import check_seal
 from app.documents.sealing.services.export_job import run_next_export
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain import DocumentState, PaperKind
-from tests.integration.documents.pdf.test_archival import faults
+from tests.integration.documents.pdf.test_archival import list_conformance_failures
 
 
-def plain(text: str) -> str:
+def collapse_whitespace(text: str) -> str:
     return " ".join(text.split())
 
 
@@ -28,31 +28,44 @@ def plain(text: str) -> str:
 def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, tmp_path):
     clock.stop("2026-10-14T09:30")
     loading.load(db_session)
-    found = queries.find_document(db_session, PaperKind.ANNUAL, 2024)
-    db_session.execute(delete(PdfExport).where(PdfExport.source_id != found.final_id))  # the queue
+    report = queries.find_document(db_session, PaperKind.ANNUAL, 2024)
+    db_session.execute(delete(PdfExport).where(PdfExport.source_id != report.final_id))  # the queue
     db_session.commit()
 
     assert run_next_export()
 
     db_session.expire_all()
-    assert found.state is DocumentState.AUDITED
-    assert services.build_draft(db_session, found).flaws == []
-    assert services.find_changes_since_freeze(db_session, found) is None
-    assert sum(bool(one.granted) for one in queries.list_discharge_rows(db_session, 2024)) == 3
+    assert report.state is DocumentState.AUDITED
+    assert services.build_draft(db_session, report).flaws == []
+    assert services.find_changes_since_freeze(db_session, report) is None
+    assert (
+        sum(bool(discharge.granted) for discharge in queries.list_discharge_rows(db_session, 2024))
+        == 3
+    )
 
-    (word := tmp_path / "2024.docx").write_bytes(files.read_content(found.final))
+    (word := tmp_path / "2024.docx").write_bytes(files.read_content(report.final))
     assert OpenXmlValidator().validate(word).errors == []
     file = docx.Document(str(word))
-    rows = [[plain(cell.text) for cell in row.cells] for one in file.tables for row in one.rows]
+    rows = [
+        [collapse_whitespace(cell.text) for cell in row.cells]
+        for table in file.tables
+        for row in table.rows
+    ]
     assert ["Årets resultat", "", "423 486", "−725 256"] in rows
     assert ["Summa", "222", "130", "92", "92", "28", "130"] in rows
     assert ["Ingrid Sandahl", "Ordförande"] in [row[:2] for row in rows]
 
-    pdf = files.read_content(queries.get_final_file(db_session, found))
+    pdf = files.read_content(queries.get_final_file(db_session, report))
     assert check_seal(pdf).valid
-    assert faults(pdf) == []
-    pages = [one.extract_text() for one in pypdf.PdfReader(BytesIO(pdf)).pages]
-    listed = re.findall(r"([^\W\d][^.:\n]*?) ?\.{5,} ?(\d+)", pages[1])
-    assert {"Resultaträkning", "Noter", "Indikatorrapport"} <= {name for name, _ in listed}
-    assert [name for name, at in listed if plain(name) not in plain(pages[int(at) - 1])] == []
-    assert "Årets resultat är 423 486 kr, mot −725 256 kr" in plain(" ".join(pages))
+    assert list_conformance_failures(pdf) == []
+    pages = [page.extract_text() for page in pypdf.PdfReader(BytesIO(pdf)).pages]
+    contents_entries = re.findall(r"([^\W\d][^.:\n]*?) ?\.{5,} ?(\d+)", pages[1])
+    assert {"Resultaträkning", "Noter", "Indikatorrapport"} <= {
+        name for name, _ in contents_entries
+    }
+    assert [
+        name
+        for name, page_number in contents_entries
+        if collapse_whitespace(name) not in collapse_whitespace(pages[int(page_number) - 1])
+    ] == []
+    assert "Årets resultat är 423 486 kr, mot −725 256 kr" in collapse_whitespace(" ".join(pages))

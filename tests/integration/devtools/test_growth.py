@@ -32,13 +32,13 @@ def test_only_the_planted_page_makes_more_statements_after_more_years(tmp_path, 
         figures.seed_years(session, director, range(today.year - 2, today.year), initiatives=1)
         years.seed_years(session, years=1, until=today)
     client = bench.log_in_as_director(app)
-    young = list(crawl.crawl(app, client, rounds=0, max_per_endpoint=1))
+    costs_before = list(crawl.crawl(app, client, rounds=0, max_per_endpoint=1))
 
     with bench.seeding_session(app) as session:
         figures.seed_years(session, director, range(today.year - 6, today.year - 4), initiatives=2)
         years.seed_years(session, years=1, until=today - timedelta(days=365))
-    old = [crawl.measure_page(app, client, cost.path, 0)[0] for cost in young]
+    costs_after = [crawl.measure_page(app, client, cost.path, 0)[0] for cost in costs_before]
 
-    assert sum(cost.status == 200 for cost in old) > 200
-    [before] = (cost.statements for cost in young if cost.endpoint == "planted")
-    assert crawl.list_growing(young, old) == {"planted": (before, before + 2 * 2)}
+    assert sum(cost.status == 200 for cost in costs_after) > 200
+    [before] = (cost.statements for cost in costs_before if cost.endpoint == "planted")
+    assert crawl.list_growing(costs_before, costs_after) == {"planted": (before, before + 2 * 2)}

@@ -26,7 +26,7 @@ def developer(make_app):
 
 
 @pytest.mark.parametrize("name", PAGES)
-def test_every_page_of_the_style_guide_is_sound(developer, name):
+def test_every_style_guide_page_renders(developer, name):
     assert developer.get(f"/stilguide/{name}").status_code == 200
 
 
@@ -34,11 +34,11 @@ def test_every_page_of_the_style_guide_is_sound(developer, name):
     "code",
     ["400", "401_lapsed", "403", "404", "409", "413", "422", "429", "500", "503"],
 )
-def test_every_error_page_is_sound(developer, code):
+def test_every_error_page_renders(developer, code):
     assert developer.get(f"/stilguide/fel/{code}").status_code == 200
 
 
-def test_what_does_not_exist_is_not_found(developer):
+def test_unknown_style_guide_page_is_404(developer):
     assert developer.get("/stilguide/finns-inte").status_code == 404
     assert developer.get("/stilguide/fel/200").status_code == 404
 

@@ -16,7 +16,7 @@ from app.fleet import handover, membership
 from app.kernel.http.logs import LogFormatter
 
 
-def get(dispatcher, host, path="/halsa", **headers):
+def get_status(dispatcher, host, path="/halsa", **headers):
     return Client(dispatcher).get(path, headers={"Host": host, **headers}).status_code
 
 
@@ -33,7 +33,7 @@ def hold_requests(app, method="GET"):
     return has_entered, release
 
 
-def test_each_host_answers_for_itself(fleet, serve, caplog):
+def test_requests_are_routed_by_host_and_broken_tenants_give_503(fleet, serve, caplog):
     fleet.create("whole")
     fleet.create("settings", SMTP_PORT="post")
     fleet.write("missing")
@@ -47,11 +47,11 @@ def test_each_host_answers_for_itself(fleet, serve, caplog):
 
     dispatcher = serve()
 
-    assert [get(dispatcher, f"{name}.localhost") for name in broken] == [503] * len(broken)
+    assert [get_status(dispatcher, f"{name}.localhost") for name in broken] == [503] * len(broken)
     for host in ("whole.localhost", "WHOLE.localhost.:443"):
-        assert get(dispatcher, host) == 200
+        assert get_status(dispatcher, host) == 200
     for host in ("localhost", "x.whole.localhost", "[", ""):
-        assert get(dispatcher, host, **{"X-Forwarded-Host": "whole.localhost"}) == 404
+        assert get_status(dispatcher, host, **{"X-Forwarded-Host": "whole.localhost"}) == 404
     lines = [LogFormatter().format(record) for record in caplog.records]
     for name in ("missing", "old", "settings", "template"):
         assert any(f" association={name} " in line for line in lines)
@@ -64,8 +64,8 @@ def test_an_association_whose_requests_hang_cannot_take_every_thread(fleet, serv
     _, release = hold_requests(dispatcher.apps["stuck"])
 
     with ThreadPoolExecutor(20) as threads:
-        stuck = [threads.submit(get, dispatcher, "stuck.localhost") for _ in range(30)]
-        free = threads.submit(get, dispatcher, "free.localhost")
+        stuck = [threads.submit(get_status, dispatcher, "stuck.localhost") for _ in range(30)]
+        free = threads.submit(get_status, dispatcher, "free.localhost")
         try:
             assert free.result(30) == 200
             refused = [future.result() for future in islice(as_completed(stuck, 30), 14)]
@@ -86,7 +86,7 @@ def test_pages_answer_while_saves_hang(fleet, serve):
             threads.submit(Client(dispatcher).post, "/logga-in", headers={"Host": "a.localhost"})
         try:
             assert has_entered.wait(30)
-            assert threads.submit(get, dispatcher, "a.localhost").result(30) == 200
+            assert threads.submit(get_status, dispatcher, "a.localhost").result(30) == 200
         finally:
             release.set()
 
@@ -95,7 +95,7 @@ def test_idle_connections_are_closed(fleet, serve):
     fleet.create("a")
     dispatcher = serve()
     engine = dispatcher.apps["a"].extensions["engine"]
-    get(dispatcher, "a.localhost")
+    get_status(dispatcher, "a.localhost")
 
     dispatcher.close_idle_connections(300)
     assert engine.pool.checkedin() == 1
@@ -114,12 +114,12 @@ def test_the_last_backup_waits_for_running_requests_and_no_new_one_starts(fleet,
         return 0
 
     with ThreadPoolExecutor(2) as threads:
-        running = threads.submit(get, dispatcher, "a.localhost")
+        running = threads.submit(get_status, dispatcher, "a.localhost")
         assert has_entered.wait(30)
         leaving = threads.submit(membership.leave, tenant, tmp_path / "out", back_up)
         try:
             assert not is_backing_up.wait(0.5)
-            assert get(dispatcher, "a.localhost") == 404
+            assert get_status(dispatcher, "a.localhost") == 404
         finally:
             release.set()
 
@@ -135,5 +135,5 @@ def test_an_association_whose_last_backup_fails_stays(fleet, serve, tmp_path):
     with pytest.raises(SettingsError):
         membership.leave(tenant, tmp_path / "out", lambda *_: 1)
 
-    assert get(dispatcher, "a.localhost") == 200
+    assert get_status(dispatcher, "a.localhost") == 200
     assert not (tmp_path / "out").exists()

@@ -60,11 +60,11 @@ def mark_template(home, marker):
     template.save(home / "docs_templates" / kind.template)
 
 
-def read_words(content):
+def extract_text(content):
     if not content.startswith(b"PK"):
         return content.decode(errors="replace")
     with zipfile.ZipFile(io.BytesIO(content)) as archive:
-        return " ".join(read_words(archive.read(name)) for name in archive.namelist())
+        return " ".join(extract_text(archive.read(name)) for name in archive.namelist())
 
 
 class Visitor:
@@ -79,7 +79,7 @@ class Visitor:
 
     def get(self, path, **options):
         response = self.client.get(path, base_url=self.base_url, **options)
-        self.words[path] = f"{response.headers} {read_words(response.data)}"
+        self.words[path] = f"{response.headers} {extract_text(response.data)}"
         return response
 
     def send(self, path, **fields):
@@ -97,7 +97,7 @@ def test_no_page_file_or_email_has_the_other_associations_words(demonstrated, fl
     for name, marker in MARKERS.items():
         home = fleet.write(name)
         (home / "files").mkdir()
-        demonstration.put_into(demonstrated, home / "klubba.sqlite3", home / "files")
+        demonstration.install_demo(demonstrated, home / "klubba.sqlite3", home / "files")
         codes = mark_texts(home / "klubba.sqlite3", marker)
         mark_template(home, marker)
     dispatcher = serve()
@@ -118,7 +118,7 @@ def test_no_page_file_or_email_has_the_other_associations_words(demonstrated, fl
             worker.deliver_due_mail(settings, create_mailer(settings))
         for file in (settings.home / "mail").glob("*.eml"):
             message = message_from_bytes(file.read_bytes(), policy=policy.default)
-            parts = [read_words(part.get_payload(decode=True) or b"") for part in message.walk()]
+            parts = [extract_text(part.get_payload(decode=True) or b"") for part in message.walk()]
             visitors[name].words[file.name] = " ".join([*map(str, message.values()), *parts])
 
     for name, other in ("ab", "ba"):

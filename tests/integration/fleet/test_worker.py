@@ -19,7 +19,7 @@ from tests.support import database, people
 
 
 @contextmanager
-def working(fleet, monkeypatch):
+def running_worker(fleet, monkeypatch):
     stop = threading.Event()
     worker = FleetWorker(fleet.list_tenants(), stop, pause=0.02)
     monkeypatch.setattr(conditions.health_checks, "_subscribers", [])  # some ask the network
@@ -58,7 +58,7 @@ def test_a_locked_database_holds_up_nobody_and_an_idle_one_is_left_alone(fleet, 
     mail = fleet.create("c").parent / "mail"
     app = create_app(fleet.list_tenants()[-1].settings)
 
-    with closing(sqlite3.connect(locked)) as holder, working(fleet, monkeypatch) as worker:
+    with closing(sqlite3.connect(locked)) as holder, running_worker(fleet, monkeypatch) as worker:
         holder.execute("BEGIN IMMEDIATE")
         for count in (1, 2):
             queue_mail(app)
@@ -105,7 +105,7 @@ def test_a_heartbeat_is_no_change_on_postgresql(make_app):
     assert marks[0] == marks[1] > 0
 
 
-def test_work_is_looked_for_after_a_change_and_then_ever_more_seldom():
+def test_task_runs_after_a_change_and_then_backs_off():
     task, starts = _Task("kind", print), []
 
     for now in range(1, 3000):

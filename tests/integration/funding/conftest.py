@@ -32,6 +32,6 @@ def fatima(db_session, applicant):
 @pytest.fixture
 def office(new_client, sign_in, world):
     """A browser of the office."""
-    made = new_client()
-    sign_in(made, world.director)
-    return made
+    browser = new_client()
+    sign_in(browser, world.director)
+    return browser

@@ -9,7 +9,7 @@ from tests.support.installations import store
 
 
 @pytest.fixture
-def kept(app, db_session):
+def app_with_files(app, db_session):
     """Return the app with ten stored files and a sealed audit log."""
     for number in range(10):
         store(db_session, number)

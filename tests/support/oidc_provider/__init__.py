@@ -82,24 +82,24 @@ class Provider:
         with _browser() as browser:
             return browser.get(f"{self.origin}/scene", timeout=30).json()
 
-    def authenticate(self, leaving):
+    def authenticate(self, redirect_page):
         """Follow Klubba's page to the provider, press its button, and return the path back."""
-        assert "Refresh" in leaving.headers, leaving.words
-        address, method = leaving.headers["Refresh"].partition("url=")[2], "GET"
+        assert "Refresh" in redirect_page.headers, redirect_page.words
+        url, method = redirect_page.headers["Refresh"].partition("url=")[2], "GET"
         with _browser() as browser:
             for _ in range(8):
-                if not address.startswith(f"{self.origin}/"):
-                    return "{0.path}?{0.query}".format(urlsplit(address))
-                answer = browser.request(method, address, allow_redirects=False, timeout=30)
-                assert answer.status_code < 400, answer.text
-                address = urljoin(address, answer.headers.get("Location", ""))
-                method = "GET" if answer.is_redirect else "POST"
+                if not url.startswith(f"{self.origin}/"):
+                    return "{0.path}?{0.query}".format(urlsplit(url))
+                response = browser.request(method, url, allow_redirects=False, timeout=30)
+                assert response.status_code < 400, response.text
+                url = urljoin(url, response.headers.get("Location", ""))
+                method = "GET" if response.is_redirect else "POST"
         raise AssertionError("the provider never sends the browser back")
 
     def visit(self, client, path, data=None, **scene):
         """Post a form that leads to the provider, and return the page that it all ends on."""
         self.set_scene(**scene)
-        return come_back(client, self.authenticate(client.post(path, data=data)))
+        return complete_callback(client, self.authenticate(client.post(path, data=data)))
 
 
 def press_eid(page, action=None):
@@ -108,18 +108,18 @@ def press_eid(page, action=None):
     return page.form(action) | {"eid_choice": button.get("value")}
 
 
-def come_back(client, path):
+def complete_callback(client, path):
     page = client.get(path)
-    return page if page.status_code != 200 else follow(client, path, page.form())
+    return page if page.status_code != 200 else post_and_follow(client, path, page.form())
 
 
-def follow(client, path, form):
-    answer = client.post(path, data=form)
-    if answer.status_code == 307:
-        answer = client.post(answer.location, data=form)
-    while answer.location:
-        answer = client.get(answer.location.partition("#")[0])
-    return answer
+def post_and_follow(client, path, form):
+    response = client.post(path, data=form)
+    if response.status_code == 307:
+        response = client.post(response.location, data=form)
+    while response.location:
+        response = client.get(response.location.partition("#")[0])
+    return response
 
 
 @contextmanager

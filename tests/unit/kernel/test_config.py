@@ -9,7 +9,7 @@ import pytest
 
 from app import config
 from app.config import Settings, SettingsError
-from tests.support.rights import closed
+from tests.support.rights import made_unreadable
 
 PRODUCTION = {"KLUBBA_ENV": "production", "SECRET_KEY": "h" * 32}
 
@@ -37,7 +37,7 @@ def test_development_keeps_one_secret_per_checkout_readable_by_its_owner(tmp_pat
     assert (tmp_path / "var" / "secret").stat().st_mode & 0o777 == 0o600
 
 
-def test_everything_of_an_installation_lies_in_the_folder_that_klubba_home_names(tmp_path):
+def test_all_data_defaults_to_klubba_home(tmp_path):
     home = tmp_path / "förbundets data"
     settings = Settings.from_env({"KLUBBA_HOME": str(home)})
 
@@ -47,9 +47,13 @@ def test_everything_of_an_installation_lies_in_the_folder_that_klubba_home_names
     assert home.stat().st_mode & 0o777 == 0o700
 
 
-def test_a_part_that_has_a_variable_of_its_own_lies_where_that_says(tmp_path):
-    own = {"KLUBBA_HOME": str(tmp_path), "DATABASE_URL": "sqlite:////a/b", "KLUBBA_FILES": "/a/c"}
-    settings = Settings.from_env({**PRODUCTION, **own})
+def test_specific_variables_override_klubba_home(tmp_path):
+    overrides = {
+        "KLUBBA_HOME": str(tmp_path),
+        "DATABASE_URL": "sqlite:////a/b",
+        "KLUBBA_FILES": "/a/c",
+    }
+    settings = Settings.from_env({**PRODUCTION, **overrides})
 
     assert (settings.database_url, settings.storage_dir) == ("sqlite:////a/b", Path("/a/c"))
 
@@ -61,16 +65,19 @@ def test_a_home_that_cannot_be_a_folder_is_refused_with_the_reason(tmp_path):
         Settings.from_env({"KLUBBA_HOME": str(tmp_path / "file" / "data")})
 
 
-def test_a_file_with_a_password_that_cannot_be_read_is_told_by_the_name_of_its_variable(tmp_path):
+def test_unreadable_password_file_error_names_the_variable(tmp_path):
     file = tmp_path / "mail-password"
     file.write_bytes("lösenord".encode("latin-1"))
-    given = {"KLUBBA_HOME": str(tmp_path), "SMTP_PASSWORD_FILE": str(file), "SECRET_KEY": "x" * 40}
-    named = f"SMTP_PASSWORD_FILE={file}: "
+    env = {"KLUBBA_HOME": str(tmp_path), "SMTP_PASSWORD_FILE": str(file), "SECRET_KEY": "x" * 40}
+    prefix = f"SMTP_PASSWORD_FILE={file}: "
 
-    with pytest.raises(SettingsError, match=f"{named}filen är ingen text i UTF-8"):
-        Settings.from_env(given)
-    with closed(file), pytest.raises(SettingsError, match=f"{named}programmets användare får"):
-        Settings.from_env(given)
+    with pytest.raises(SettingsError, match=f"{prefix}filen är ingen text i UTF-8"):
+        Settings.from_env(env)
+    with (
+        made_unreadable(file),
+        pytest.raises(SettingsError, match=f"{prefix}programmets användare får"),
+    ):
+        Settings.from_env(env)
 
 
 def test_an_installed_program_keeps_its_data_with_the_users_own(monkeypatch, tmp_path):
@@ -81,7 +88,7 @@ def test_an_installed_program_keeps_its_data_with_the_users_own(monkeypatch, tmp
 
 
 @pytest.mark.parametrize(
-    ("given", "used"),
+    ("url", "expected_url"),
     [
         ("postgres://u@h/d", "postgresql+psycopg://u@h/d"),
         ("postgresql://u@h/d", "postgresql+psycopg://u@h/d"),
@@ -89,8 +96,8 @@ def test_an_installed_program_keeps_its_data_with_the_users_own(monkeypatch, tmp
         ("sqlite:////tmp/k.sqlite3", "sqlite:////tmp/k.sqlite3"),
     ],
 )
-def test_short_database_addresses_are_understood(given, used):
-    assert Settings.from_env({**PRODUCTION, "DATABASE_URL": given}).database_url == used
+def test_short_database_addresses_are_understood(url, expected_url):
+    assert Settings.from_env({**PRODUCTION, "DATABASE_URL": url}).database_url == expected_url
 
 
 @pytest.mark.parametrize(
@@ -133,13 +140,13 @@ TOKENS = {
 
 
 def test_tokens_for_mail_come_from_the_tenant_or_from_the_address_that_is_given():
-    tenants = Settings.from_env({**PRODUCTION, **TOKENS}).smtp_oauth
+    tenant_oauth = Settings.from_env({**PRODUCTION, **TOKENS}).smtp_oauth
     other = {**TOKENS, "SMTP_OAUTH_TOKEN_URL": "https://inloggning.example/token"}
-    given = Settings.from_env({**PRODUCTION, **other}).smtp_oauth
+    explicit_oauth = Settings.from_env({**PRODUCTION, **other}).smtp_oauth
 
-    assert tenants.token_url.endswith("/forbund.example/oauth2/v2.0/token")
-    assert given.token_url == "https://inloggning.example/token"
-    assert "hemligt" not in repr(given)
+    assert tenant_oauth.token_url.endswith("/forbund.example/oauth2/v2.0/token")
+    assert explicit_oauth.token_url == "https://inloggning.example/token"
+    assert "hemligt" not in repr(explicit_oauth)
 
 
 @pytest.mark.parametrize("missing", sorted(set(TOKENS) - {"SMTP_OAUTH_CLIENT_ID"}))
@@ -148,7 +155,7 @@ def test_what_is_missing_for_tokens_is_named(missing):
         Settings.from_env({**PRODUCTION, **TOKENS, missing: ""})
 
 
-def test_a_secret_may_lie_in_a_file(tmp_path):
+def test_secret_can_be_read_from_a_file(tmp_path):
     file = tmp_path / "lösen"
     file.write_text("blåbär\n", encoding="utf-8")
 
@@ -163,12 +170,12 @@ def test_mail_without_tls_is_for_development_only():
 
 
 def test_a_set_clock_needs_a_zone_and_never_counts_in_production():
-    given = {"SECRET_KEY": "h" * 32, "KLUBBA_CLOCK": "2016-11-18T08:00+00:00"}
+    env = {"SECRET_KEY": "h" * 32, "KLUBBA_CLOCK": "2016-11-18T08:00+00:00"}
 
-    assert Settings.from_env(given).clock == datetime(2016, 11, 18, 8, tzinfo=UTC)
-    assert Settings.from_env({**given, **PRODUCTION}).clock is None
+    assert Settings.from_env(env).clock == datetime(2016, 11, 18, 8, tzinfo=UTC)
+    assert Settings.from_env({**env, **PRODUCTION}).clock is None
     with pytest.raises(SettingsError, match="KLUBBA_CLOCK"):
-        Settings.from_env({**given, "KLUBBA_CLOCK": "2016-11-18T08:00"})
+        Settings.from_env({**env, "KLUBBA_CLOCK": "2016-11-18T08:00"})
 
 
 @pytest.mark.parametrize(
@@ -190,9 +197,9 @@ def test_the_kind_of_installation_means_what_people_mean(written, production):
 
 @pytest.mark.parametrize("written", ["staging", "produciton", "1", "production,"])
 def test_a_kind_that_nobody_knows_is_development_as_it_was_in_release_1(written):
-    found = Settings.from_env({**PRODUCTION, "KLUBBA_ENV": written})
+    settings = Settings.from_env({**PRODUCTION, "KLUBBA_ENV": written})
 
-    assert (found.production, found.unknown_kind) == (False, written)
+    assert (settings.production, settings.unknown_kind) == (False, written)
 
 
 def test_an_installation_that_wrote_prod_keeps_what_it_was_started_with(tmp_path, monkeypatch):
@@ -204,8 +211,8 @@ def test_an_installation_that_wrote_prod_keeps_what_it_was_started_with(tmp_path
     with pytest.raises(SettingsError, match="SECRET_KEY"):
         Settings.from_env(prod)
     assert not (tmp_path / "var").exists()
-    kept = Settings.from_env({}).secret_key
-    assert Settings.from_env(prod).secret_key == kept
+    saved_secret = Settings.from_env({}).secret_key
+    assert Settings.from_env(prod).secret_key == saved_secret
 
 
 def test_the_port_is_part_of_the_address_that_mails_link_to():

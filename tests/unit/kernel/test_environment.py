@@ -73,18 +73,18 @@ def test_the_secret_of_the_manuals_example_counts_as_none():
 
 
 def test_a_random_secret_and_a_long_sentence_are_never_called_weak():
-    chance = random.Random(1)
-    made = ["".join(chance.choices("0123456789abcdef", k=32)) for _ in range(500)]
+    rng = random.Random(1)
+    random_secrets = ["".join(rng.choices("0123456789abcdef", k=32)) for _ in range(500)]
 
-    assert [one for one in made if environment.is_guessable(one)] == []
+    assert [secret for secret in random_secrets if environment.is_guessable(secret)] == []
     assert not environment.is_guessable("sju gamla båtar gungar vid Norrsele brygga")
 
 
-def test_a_misspelt_name_is_told_with_the_one_that_is_meant():
-    known = {"KLUBBA_URL", "KLUBBA_FILES", "KLUBBA_ENV", "SECRET_KEY"}
-    given = ["KLUBBA_FILE", "klubba_url", "KLUBBA_EVN", "KLUBBA_SECRET_KEY", "KLUBBA_X", "PATH"]
+def test_misspelt_variable_gets_a_suggestion():
+    known_names = {"KLUBBA_URL", "KLUBBA_FILES", "KLUBBA_ENV", "SECRET_KEY"}
+    set_names = ["KLUBBA_FILE", "klubba_url", "KLUBBA_EVN", "KLUBBA_SECRET_KEY", "KLUBBA_X", "PATH"]
 
-    assert environment.find_misspelt_names([*given, *known], known) == {
+    assert environment.find_misspelt_names([*set_names, *known_names], known_names) == {
         "KLUBBA_EVN": "KLUBBA_ENV",
         "KLUBBA_FILE": "KLUBBA_FILES",
         "KLUBBA_SECRET_KEY": "SECRET_KEY",
@@ -93,15 +93,15 @@ def test_a_misspelt_name_is_told_with_the_one_that_is_meant():
     }
 
 
-def test_a_misspelt_name_that_does_not_begin_as_ours_is_told_when_the_right_one_is_not_set():
-    known = {"DATABASE_URL", "SECRET_KEY", "SMTP_HOST", "MAIL_FROM", "PORT", "KLUBBA_HOME"}
+def test_unprefixed_misspelling_is_reported_only_if_the_real_variable_is_unset():
+    known_names = {"DATABASE_URL", "SECRET_KEY", "SMTP_HOST", "MAIL_FROM", "PORT", "KLUBBA_HOME"}
     others = ["PATH", "HOME", "LANG", "PGPORT", "PORTS", "LOGNAME", "SMTP_SERVER", "EMAIL"]
 
-    assert environment.find_misspelt_names([*others, "DATABAS_URL", "SMTP_HOSTT"], known) == {
+    assert environment.find_misspelt_names([*others, "DATABAS_URL", "SMTP_HOSTT"], known_names) == {
         "DATABAS_URL": "DATABASE_URL",
         "SMTP_HOSTT": "SMTP_HOST",
     }
-    assert environment.find_misspelt_names(["DATABASE_URI", "DATABASE_URL"], known) == {}
+    assert environment.find_misspelt_names(["DATABASE_URI", "DATABASE_URL"], known_names) == {}
 
 
 @pytest.mark.parametrize(
@@ -130,14 +130,14 @@ def test_a_name_without_a_value_is_as_good_as_none():
     assert env == {"PS1": ""}
 
 
-@pytest.mark.parametrize(("name", "before"), [("KLUBBA_FILES", ""), ("DATABASE_URL", "sqlite:///")])
-def test_data_that_lies_under_the_name_that_was_written_stays_found(tmp_path, name, before):
-    place = tmp_path / "klubba\r"
-    place.touch()
-    env = {name: f"{before}{place}"}
+@pytest.mark.parametrize(("name", "prefix"), [("KLUBBA_FILES", ""), ("DATABASE_URL", "sqlite:///")])
+def test_untidy_path_is_kept_when_it_exists(tmp_path, name, prefix):
+    path = tmp_path / "klubba\r"
+    path.touch()
+    env = {name: f"{prefix}{path}"}
     environment.tidy(env)
 
-    assert env == {name: f"{before}{place}"}
+    assert env == {name: f"{prefix}{path}"}
 
 
 @pytest.mark.parametrize(

@@ -22,7 +22,7 @@ WHOLE = BASE | {
 }
 
 
-def test_without_the_variables_files_lie_on_disk():
+def test_s3_is_off_without_its_variables():
     assert Settings.from_env(BASE).s3 is None
 
 

@@ -46,12 +46,14 @@ def actor(asa: User) -> Actor:
 @pytest.fixture
 def passkey(db_session: Session, actor: Actor) -> Authenticator:
     """A passkey registered to ``asa`` for the application's origin."""
-    made = Authenticator("http://127.0.0.1:8000", "127.0.0.1")
-    add(db_session, actor, made)
-    return made
+    authenticator = Authenticator("http://127.0.0.1:8000", "127.0.0.1")
+    register_passkey(db_session, actor, authenticator)
+    return authenticator
 
 
-def add(session: Session, actor: Actor, passkey: Authenticator, name: str = "Telefonen") -> Any:
+def register_passkey(
+    session: Session, actor: Actor, passkey: Authenticator, name: str = "Telefonen"
+) -> Any:
     options = passkeys.begin_registration(session, actor=actor)
     return factors.add_passkey(
         session,

@@ -19,13 +19,11 @@ from tests.support.html_client import HtmlClient, Page
 
 NewClient = Callable[[], HtmlClient]
 Outbox = Callable[[], list[OutboxMessage]]
-NEW = "sju blåa båtar gungar"
+NEW_PASSWORD = "sju blåa båtar gungar"
 REGISTER = "/forbundet/personer"
 
 
-def test_the_login_before_the_present_one_is_known(
-    db_session: Session, bo: Person, clock: Clock
-) -> None:
+def test_previous_login_time_is_recorded(db_session: Session, bo: Person, clock: Clock) -> None:
     user = factory.create_login(db_session, bo)
     form = {"email": user.email, "password": factory.PASSWORD, "address": "", "user_agent": ""}
     sessions.login(db_session, **form)
@@ -55,12 +53,12 @@ class TestOwnAccount:
     ) -> None:
         elsewhere = new_client()
         self.log_in(elsewhere, own)
-        form = {"present": factory.PASSWORD, "password": NEW, "again": NEW}
+        form = {"present": factory.PASSWORD, "password": NEW_PASSWORD, "again": NEW_PASSWORD}
         assert client.post("/mitt-konto", data=form).status_code == 303
         assert "Lösenordet är bytt." in client.get("/mitt-konto").words
         assert elsewhere.get("/mitt-konto").status_code == 303
         assert self.log_in(new_client(), own).status_code == 422
-        assert self.log_in(new_client(), own, NEW).status_code == 303
+        assert self.log_in(new_client(), own, NEW_PASSWORD).status_code == 303
 
     @pytest.mark.parametrize(
         ("values", "words"),
@@ -79,13 +77,17 @@ class TestOwnAccount:
         values: dict[str, str],
         words: str,
     ) -> None:
-        form = {"present": factory.PASSWORD, "password": NEW, "again": NEW} | values
+        form = {
+            "present": factory.PASSWORD,
+            "password": NEW_PASSWORD,
+            "again": NEW_PASSWORD,
+        } | values
         page = client.post("/mitt-konto", data=form)
         assert page.status_code == 422
         assert page.words.count(words) == 2
         assert self.log_in(new_client(), own).status_code == 303
 
-    def test_one_sees_and_ends_ones_sessions_but_nobody_elses(
+    def test_user_sees_and_ends_only_own_sessions(
         self,
         client: HtmlClient,
         new_client: NewClient,
@@ -97,16 +99,22 @@ class TestOwnAccount:
         self.log_in(elsewhere, own)
         page = client.get("/mitt-konto")
         assert page.words.count("Firefox på Windows") == 2
-        [other] = [
+        [other_session_id] = [
             row.id
             for row in db_session.scalars(
                 select(LoginSession).order_by(LoginSession.id.desc()).limit(1)
             )
         ]
-        assert client.post(f"/mitt-konto/inloggningar/{other}/avsluta").status_code == 303
+        assert (
+            client.post(f"/mitt-konto/inloggningar/{other_session_id}/avsluta").status_code == 303
+        )
         assert elsewhere.get("/mitt-konto").status_code == 303
-        assert client.post(f"/mitt-konto/inloggningar/{other}/avsluta").status_code == 303
-        theirs = db_session.scalars(
+        assert (
+            client.post(f"/mitt-konto/inloggningar/{other_session_id}/avsluta").status_code == 303
+        )
+        foreign_session_id = db_session.scalars(
             select(LoginSession.id).where(LoginSession.user_id == office.user_id)
         ).first()
-        assert client.post(f"/mitt-konto/inloggningar/{theirs}/avsluta").status_code == 404
+        assert (
+            client.post(f"/mitt-konto/inloggningar/{foreign_session_id}/avsluta").status_code == 404
+        )

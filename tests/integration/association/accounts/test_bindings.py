@@ -14,14 +14,14 @@ from app.association.accounts.services import entry_links, factors, identities, 
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.queries.by_link import list_person_ids_with_login
 from tests.factories.people import PASSWORD, create_login, create_person
-from tests.support.oidc_provider import bind, come_back, configured
+from tests.support.oidc_provider import bind, complete_callback, configured
 from tests.support.second_factor import code_for
 
 pytestmark = pytest.mark.oidc
 
 BO = {"sub": "bo", "name": "Bo Erik Berg"}
 EID, BIND = "/logga-in/extern/eid", "/mitt-konto/kopplingar/ny"
-OWN = {"provider_id": "eid", "password": PASSWORD}
+BIND_FORM = {"provider_id": "eid", "password": PASSWORD}
 NEW_PASSWORD = {"password": PASSWORD, "again": PASSWORD}
 
 
@@ -30,12 +30,12 @@ def invite(session, person, actor=None):
     return urlsplit(link).path
 
 
-def find_button(client, link, provider_id="eid"):
+def find_provider_action(client, link, provider_id="eid"):
     actions = (form.get("action") for form in client.get(link).tree.iter("form"))
     return next(action for action in actions if f"/tjanst/{provider_id}" in action)
 
 
-def list_bound(session):
+def list_bindings(session):
     rows = session.scalars(select(OutsideIdentity).filter_by(ended_at=None))
     return [(row.user_id, row.subject, row.accepted_at is not None) for row in rows]
 
@@ -49,16 +49,16 @@ def test_an_invitation_binds_once_and_needs_no_password(
     provider, new_client, db_session, bo, outbox
 ):
     link, browser, late = invite(db_session, bo), new_client(), new_client()
-    button = find_button(browser, f"{link}?next=/mitt-konto")
+    button = find_provider_action(browser, f"{link}?next=/mitt-konto")
     assert provider.visit(browser, button, error="access_denied").request.path == link
     provider.set_scene(sub="second", name="Bo Berg")
     second_answer = provider.authenticate(late.post(button))
 
     assert provider.visit(browser, button, **BO).request.path == "/mitt-konto"
 
-    come_back(late, second_answer)
+    complete_callback(late, second_answer)
     assert not is_logged_in(late)
-    assert list_bound(db_session) == [(bo.user.id, "bo", True)]
+    assert list_bindings(db_session) == [(bo.user.id, "bo", True)]
     assert (bo.user.password_hash, late.get(link).status_code) == (None, 410)
     assert queries.person(db_session, bo.id).login is LoginState.ACTIVE
     assert bo.id in list_person_ids_with_login(db_session)
@@ -89,7 +89,7 @@ def test_an_invitation_offers_providers_first_unless_there_is_a_password(
 
 def test_no_text_assumes_a_password(provider, client, new_client, db_session, office, bo):
     link, browser = invite(db_session, bo), new_client()
-    provider.visit(browser, find_button(browser, link), sub="bo", name="Bosse Bergström")
+    provider.visit(browser, find_provider_action(browser, link), sub="bo", name="Bosse Bergström")
     assert "du får e-post när du kan logga in" in browser.get(link).words
     assert "när kansliet har jämfört namnen" in client.get(f"/forbundet/personer/{bo.id}").words
 
@@ -112,7 +112,9 @@ def test_the_link_in_a_request_to_sign_binds_and_then_gives_no_password(
         return urlsplit(text.split()[0]).path
 
     link, reminder, browser = issue(), issue(), new_client()
-    page = provider.visit(browser, find_button(browser, link, "kommun"), claims={"oid": "b"})
+    page = provider.visit(
+        browser, find_provider_action(browser, link, "kommun"), claims={"oid": "b"}
+    )
 
     assert (page.request.path, issue()) == ("/mitt-konto", "/mitt-konto")
     assert new_client().post(reminder, data=NEW_PASSWORD).location == "/mitt-konto"
@@ -125,19 +127,21 @@ def test_a_mailbox_alone_binds_nothing_to_a_login_with_a_second_factor(
     provider, client, db_session, asa, passkey
 ):
     code = code_for(db_session, asa)
-    button = find_button(client, invite(db_session, asa.person))
+    button = find_provider_action(client, invite(db_session, asa.person))
     form = client.post(button).form()
-    for typed in ({}, {"code": "000000"}):
-        assert client.post(button, data=form | typed).status_code == 422
+    for fields in ({}, {"code": "000000"}):
+        assert client.post(button, data=form | fields).status_code == 422
     assertion = passkey.get(client.post(button.replace("tjanst/eid", "fraga")).text)
     assert "Refresh" in client.post(button, data=form | {"assertion": assertion}).headers
 
     provider.visit(client, button, form | {"code": code})
 
-    assert list_bound(db_session) == [(asa.id, "asa", True)]
+    assert list_bindings(db_session) == [(asa.id, "asa", True)]
 
 
-def test_ones_own_page_binds_after_password_and_factor(provider, client, sign_in, db_session, asa):
+def test_binding_from_the_account_page_needs_password_and_second_factor(
+    provider, client, sign_in, db_session, asa
+):
     sign_in(client, asa)
     form = client.get(BIND).form() | {"password": PASSWORD, "code": code_for(db_session, asa)}
     for fault in ({"password": "fel"}, {"code": ""}, {"password": "", "eid_reference": "1"}):
@@ -147,7 +151,7 @@ def test_ones_own_page_binds_after_password_and_factor(provider, client, sign_in
         client, BIND, form, claims={"given_name": "Åsa", "family_name": "ÖBERG"}, name=""
     )
 
-    assert list_bound(db_session) == [(asa.id, "asa", True)]
+    assert list_bindings(db_session) == [(asa.id, "asa", True)]
     assert asa.password_hash is not None
     assert strong.build_assurance(db_session, asa, "eid") == "eid"
 
@@ -155,11 +159,11 @@ def test_ones_own_page_binds_after_password_and_factor(provider, client, sign_in
 def test_a_binding_needs_the_login_that_began_it(provider, client, sign_in, db_session, asa):
     sign_in(client, asa)
     provider.set_scene()
-    path = provider.authenticate(client.post(BIND, data=OWN))
+    path = provider.authenticate(client.post(BIND, data=BIND_FORM))
     sign_in(client)
 
-    assert "inte längre inloggad som" in come_back(client, path).words
-    assert list_bound(db_session) == []
+    assert "inte längre inloggad som" in complete_callback(client, path).words
+    assert list_bindings(db_session) == []
 
 
 def test_an_identity_belongs_to_one_login(provider, new_client, db_session, bo):
@@ -167,16 +171,18 @@ def test_an_identity_belongs_to_one_login(provider, new_client, db_session, bo):
     bind(db_session, asa)
     link, browser = invite(db_session, bo), new_client()
 
-    page = provider.visit(browser, find_button(browser, link), sub="asa", name="Bo Berg")
+    page = provider.visit(browser, find_provider_action(browser, link), sub="asa", name="Bo Berg")
 
     assert "kopplad till ett annat konto" in page.words
     assert (page.status_code, page.request.path) == (200, link)
-    assert list_bound(db_session) == [(asa.id, "asa", True)]
+    assert list_bindings(db_session) == [(asa.id, "asa", True)]
 
 
-def test_another_name_waits_for_the_office(provider, client, new_client, db_session, office, bo):
+def test_identity_with_a_different_name_needs_office_approval(
+    provider, client, new_client, db_session, office, bo
+):
     browser, bosse = new_client(), {"sub": "bo", "name": "Bosse Bergström"}
-    provider.visit(browser, find_button(browser, invite(db_session, bo)), **bosse)
+    provider.visit(browser, find_provider_action(browser, invite(db_session, bo)), **bosse)
     assert "Kansliet jämför namnen" in provider.visit(browser, EID, **bosse).words
     assert not is_logged_in(browser)
     assert bo.id not in list_person_ids_with_login(db_session)
@@ -195,25 +201,27 @@ def test_another_name_waits_for_the_office(provider, client, new_client, db_sess
         f"eid; en e-legitimation med annat namn godkändes 2017-02-15 av {office.name}"
     )
     client.post(review, data={"do": "unbind"})
-    assert (is_logged_in(browser), list_bound(db_session)) == (False, [])
+    assert (is_logged_in(browser), list_bindings(db_session)) == (False, [])
 
 
-def test_nobody_approves_the_own_name(provider, client, sign_in, db_session, office):
+def test_office_user_cannot_approve_their_own_binding(
+    provider, client, sign_in, db_session, office
+):
     user = queries.get_user(db_session, office.user_id)
     user.password_hash = strong.hasher.hash(PASSWORD)
-    provider.visit(client, BIND, OWN, name="Någon Annan")
+    provider.visit(client, BIND, BIND_FORM, name="Någon Annan")
     review = f"/forbundet/personer/{user.person_id}/kopplingar/{user.bindings[0].id}"
 
     assert client.post(review, data={"do": "approve"}).status_code == 422
-    assert list_bound(db_session) == [(user.id, "asa", False)]
+    assert list_bindings(db_session) == [(user.id, "asa", False)]
     client.post(review, data={"do": "unbind"})
-    assert list_bound(db_session) == []
+    assert list_bindings(db_session) == []
 
 
-def test_an_exclusive_eid_closes_the_password(app, provider, client, sign_in, db_session, asa):
+def test_exclusive_eid_disables_the_password(app, provider, client, sign_in, db_session, asa):
     sign_in(client, asa)
     with configured(app, provider, eid="exclusive = true"):
-        provider.visit(client, BIND, OWN)
+        provider.visit(client, BIND, BIND_FORM)
 
         assert client.post(invite(db_session, asa.person), data=NEW_PASSWORD).status_code == 422
         assert client.post("/mitt-konto/valj-losenord", data=NEW_PASSWORD).status_code == 422
@@ -230,15 +238,15 @@ def test_a_login_without_a_password_is_sent_no_link_to_one(provider, db_session,
     assert "du loggar in med BankID" in outbox()[-1].body
 
 
-def test_one_can_unbind_all_but_the_last_way_in(provider, client, db_session, asa, outbox):
+def test_last_login_method_cannot_be_unbound(provider, client, db_session, asa, outbox):
     first, last = bind(db_session, asa, "a", "kommun"), bind(db_session, asa)
     asa.password_hash = None
     provider.visit(client, EID)
 
-    answers = [client.post(f"/mitt-konto/kopplingar/{row.id}/ta-bort") for row in (first, last)]
+    responses = [client.post(f"/mitt-konto/kopplingar/{row.id}/ta-bort") for row in (first, last)]
 
-    assert [answer.status_code for answer in answers] == [303, 422]
-    assert list_bound(db_session) == [(asa.id, "asa", True)]
+    assert [response.status_code for response in responses] == [303, 422]
+    assert list_bindings(db_session) == [(asa.id, "asa", True)]
     assert db_session.scalars(select(LoginSession.revoked_at)).all() == [None]
     assert outbox()[-1].heading == "Kopplingen till Konto hos Älvby kommun är borttagen"
 
@@ -267,10 +275,12 @@ def test_staff_without_a_password_bind_an_eid_from_a_fresh_login(
     clock.move(minutes=31)
 
     assert client.post(BIND, data=form).status_code == 422
-    assert list_bound(db_session) == [(asa.id, "a", True), (asa.id, "asa", True)]
+    assert list_bindings(db_session) == [(asa.id, "a", True), (asa.id, "asa", True)]
 
 
-def test_a_first_password_never_replaces_one(provider, client, sign_in, db_session, asa):
+def test_setting_a_first_password_cannot_overwrite_an_existing_one(
+    provider, client, sign_in, db_session, asa
+):
     sign_in(client, asa)
     assert client.post("/mitt-konto/valj-losenord", data=NEW_PASSWORD).location == "/mitt-konto"
     with pytest.raises(DomainError, match="has_password"):

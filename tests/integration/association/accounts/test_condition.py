@@ -13,13 +13,13 @@ from tests.factories import people as factory
 from tests.support.second_factor import SECRET, enrol
 
 
-def test_apps_that_cannot_be_checked_are_told_before_somebody_is_to_sign(
+def test_health_check_reports_undecryptable_authenticator_secrets(
     db_session: Session, asa: User
 ) -> None:
     totp = enrol(db_session, asa)
     db_session.commit()
-    (right,) = check_authenticator_apps()
-    assert right.state is HealthState.OK
+    (healthy,) = check_authenticator_apps()
+    assert healthy.state is HealthState.OK
 
     totp.secret = (
         get_fernet("en annan hemlighet", strong._ENCRYPTION_CONTEXT)

@@ -20,7 +20,7 @@ from tests.support.html_client import HtmlClient, Page
 
 NewClient = Callable[[], HtmlClient]
 Outbox = Callable[[], list[OutboxMessage]]
-NEW = "sju blåa båtar gungar"
+NEW_PASSWORD = "sju blåa båtar gungar"
 REGISTER = "/forbundet/personer"
 
 
@@ -28,18 +28,18 @@ def invite(client: HtmlClient, person: Person, email: str = "bo@alvbygden.exampl
     return client.post(f"{REGISTER}/{person.id}/bjud-in", data={"email": email})
 
 
-def path_in(page: Page) -> str:
+def extract_link_path(page: Page) -> str:
     link = next(e.text for e in page.tree.iter("textarea") if e.get("id") == "lank")
     return urlsplit((link or "").strip()).path
 
 
-def test_an_invitation_is_a_mail_and_without_a_mail_server_a_link_shown_once(
+def test_invitation_is_emailed_and_its_link_shown_without_a_mail_server(
     client: HtmlClient, db_session: Session, office: Actor, bo: Person, outbox: Outbox
 ) -> None:
     assert "Ingen" in client.get(f"{REGISTER}/{bo.id}").words
     page = invite(client, bo)
     assert page.heading == "Lämna länken till Bo Berg"
-    link = path_in(page)
+    link = extract_link_path(page)
     [mail] = outbox()
     assert mail.recipient == "bo@alvbygden.example"
     assert link in mail.body
@@ -92,7 +92,7 @@ def test_an_invitation_gives_the_person_the_address_when_it_was_missing(
 def test_a_mail_scanner_that_opens_the_link_consumes_nothing(
     client: HtmlClient, new_client: NewClient, db_session: Session, bo: Person
 ) -> None:
-    link = path_in(invite(client, bo))
+    link = extract_link_path(invite(client, bo))
     browser = new_client()
     for _ in range(3):
         assert browser.get(link).heading == "Välj ett lösenord"
@@ -103,12 +103,12 @@ def test_a_mail_scanner_that_opens_the_link_consumes_nothing(
 def test_the_link_is_used_once_and_signs_in(
     client: HtmlClient, new_client: NewClient, db_session: Session, bo: Person
 ) -> None:
-    link = path_in(invite(client, bo))
+    link = extract_link_path(invite(client, bo))
     browser = new_client()
-    entered = browser.post(link, data={"password": NEW, "again": NEW})
+    entered = browser.post(link, data={"password": NEW_PASSWORD, "again": NEW_PASSWORD})
     assert entered.location == "/oversikt"
     assert "Bo Berg" in browser.get("/mitt-konto").words
-    again = new_client().post(link, data={"password": NEW, "again": NEW})
+    again = new_client().post(link, data={"password": NEW_PASSWORD, "again": NEW_PASSWORD})
     assert again.status_code == 410
     assert "Länken har redan använts." in again.words
     assert new_client().get(link).status_code == 410
@@ -120,7 +120,7 @@ def test_the_link_is_used_once_and_signs_in(
         ("kort", "kort", "Lösenordet är för kort."),
         ("sommar2016!!", "sommar2016!!", "Lösenordet är lätt att gissa."),
         ("alltid bo@alvbygden", "alltid bo@alvbygden", "Lösenordet innehåller ditt namn"),
-        (NEW, f"{NEW}!", "Lösenorden är olika."),
+        (NEW_PASSWORD, f"{NEW_PASSWORD}!", "Lösenorden är olika."),
         ("", "", "Välj ett lösenord."),
         ("x" * 201, "x" * 201, "Lösenordet är för långt."),
     ],
@@ -128,17 +128,20 @@ def test_the_link_is_used_once_and_signs_in(
 def test_a_weak_password_leaves_the_link_unused(
     client: HtmlClient, new_client: NewClient, bo: Person, password: str, again: str, words: str
 ) -> None:
-    link = path_in(invite(client, bo))
+    link = extract_link_path(invite(client, bo))
     page = new_client().post(link, data={"password": password, "again": again})
     assert page.status_code == 422
     assert words in page.words
-    assert new_client().post(link, data={"password": NEW, "again": NEW}).status_code == 303
+    assert (
+        new_client().post(link, data={"password": NEW_PASSWORD, "again": NEW_PASSWORD}).status_code
+        == 303
+    )
 
 
 def test_a_link_lapses_after_a_fortnight(
     client: HtmlClient, new_client: NewClient, bo: Person, clock: Clock
 ) -> None:
-    link = path_in(invite(client, bo))
+    link = extract_link_path(invite(client, bo))
     clock.move(days=14, seconds=-1)
     assert new_client().get(link).status_code == 200
     clock.move(seconds=1)
@@ -157,13 +160,13 @@ def test_a_new_invitation_ends_the_earlier_one_but_not_the_password(
     client: HtmlClient, new_client: NewClient, db_session: Session, bo: Person
 ) -> None:
     factory.create_login(db_session, bo)
-    first = path_in(invite(client, bo))
-    second = path_in(invite(client, bo))
+    first = extract_link_path(invite(client, bo))
+    second = extract_link_path(invite(client, bo))
     assert new_client().get(first).status_code == 410
     form = {"email": bo.email, "password": factory.PASSWORD}
     elsewhere = new_client()
     assert elsewhere.post("/logga-in", data=form).status_code == 303
-    new_client().post(second, data={"password": NEW, "again": NEW})
+    new_client().post(second, data={"password": NEW_PASSWORD, "again": NEW_PASSWORD})
     assert elsewhere.get("/mitt-konto").status_code == 303
     assert new_client().post("/logga-in", data=form).status_code == 422
 
@@ -190,16 +193,19 @@ def test_a_closed_login_is_opened_by_a_new_invitation_without_its_old_password(
     client: HtmlClient, new_client: NewClient, db_session: Session, bo: Person
 ) -> None:
     factory.create_login(db_session, bo)
-    earlier = path_in(invite(client, bo))
+    earlier = extract_link_path(invite(client, bo))
     client.post(f"{REGISTER}/{bo.id}/stang-inloggningen")
     assert new_client().get(earlier).status_code == 410
-    link = path_in(invite(client, bo))
+    link = extract_link_path(invite(client, bo))
     form = {"email": bo.email, "password": factory.PASSWORD}
     assert new_client().post("/logga-in", data=form).status_code == 422
-    assert new_client().post(link, data={"password": NEW, "again": NEW}).status_code == 303
+    assert (
+        new_client().post(link, data={"password": NEW_PASSWORD, "again": NEW_PASSWORD}).status_code
+        == 303
+    )
 
 
-def test_the_command_prints_a_link_for_whoever_is_locked_out(
+def test_invite_command_prints_a_link_for_a_locked_out_user(
     app: Flask, new_client: NewClient, db_session: Session, bo: Person
 ) -> None:
     db_session.commit()
@@ -208,7 +214,10 @@ def test_the_command_prints_a_link_for_whoever_is_locked_out(
     printed = runner.invoke(args=["accounts", "invite", " Bo@alvbygden.example"])
     assert printed.exit_code == 0, printed.output
     link = urlsplit(printed.output.strip()).path
-    assert new_client().post(link, data={"password": NEW, "again": NEW}).status_code == 303
+    assert (
+        new_client().post(link, data={"password": NEW_PASSWORD, "again": NEW_PASSWORD}).status_code
+        == 303
+    )
     unknown = runner.invoke(args=["accounts", "invite", "ingen@alvbygden.example"])
     assert unknown.exit_code == 1
     assert "Ingen i personregistret har adressen" in unknown.output

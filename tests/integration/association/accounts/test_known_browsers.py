@@ -40,7 +40,7 @@ def test_guesses_from_elsewhere_keep_nobody_out_of_a_browser_that_is_known(
     assert new_client().post("/logga-in", data=right, environ_base=elsewhere).status_code == 429
 
 
-def test_a_known_browser_has_five_tries_of_its_own_and_for_those_who_used_it_only(
+def test_known_browser_has_five_separate_attempts_only_for_its_own_users(
     client: HtmlClient, db_session: Session, asa: User
 ) -> None:
     eva = factory.create_person(db_session, "Eva Ek", email="eva@alvbygden.example")

@@ -40,20 +40,18 @@ def log_in(client: HtmlClient, password: str = factory.PASSWORD, **values: str) 
     return client.post("/logga-in", data=form)
 
 
-def test_one_logs_in_with_address_and_password_and_comes_where_one_was_going(
-    client: HtmlClient, asa: User
-) -> None:
-    asked = client.get("/forbundet?visa=allt")
-    assert asked.status_code == 303
-    page = client.get(asked.location)
+def test_login_redirects_to_the_requested_page(client: HtmlClient, asa: User) -> None:
+    redirect = client.get("/forbundet?visa=allt")
+    assert redirect.status_code == 303
+    page = client.get(redirect.location)
     assert page.heading == "Logga in"
     form = {"email": " ASA@alvbygden.example ", "password": factory.PASSWORD}
-    entered = client.post(asked.location, data=form)
-    assert entered.location == "/forbundet?visa=allt"
+    response = client.post(redirect.location, data=form)
+    assert response.location == "/forbundet?visa=allt"
     assert client.get("/mitt-konto").status_code == 200
 
 
-def test_the_login_page_sends_on_whoever_is_logged_in(client: HtmlClient, asa: User) -> None:
+def test_login_page_redirects_a_logged_in_user(client: HtmlClient, asa: User) -> None:
     log_in(client)
     assert client.get("/logga-in").location == "/oversikt"
     assert client.get("/logga-in?next=//annan.example").location == "/oversikt"
@@ -87,7 +85,7 @@ def test_an_unknown_address_gets_the_same_answer_as_a_wrong_password(
     assert wrong == unknown
 
 
-def test_an_unknown_address_costs_the_work_of_a_known_one(
+def test_unknown_address_also_costs_a_hash_verification(
     db_session: Session, asa: User, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     verified = []
@@ -105,7 +103,7 @@ def test_an_unknown_address_costs_the_work_of_a_known_one(
 
 
 @pytest.mark.parametrize("state", ["closed", "without a password"])
-def test_a_closed_login_and_one_without_a_password_open_nothing(
+def test_closed_or_passwordless_login_is_refused(
     client: HtmlClient, db_session: Session, asa: User, state: str
 ) -> None:
     if state == "closed":
@@ -115,12 +113,12 @@ def test_a_closed_login_and_one_without_a_password_open_nothing(
     assert "Fel e-postadress eller lösenord" in log_in(client).words
 
 
-def test_a_broken_hash_opens_nothing(client: HtmlClient, asa: User) -> None:
+def test_corrupt_password_hash_refuses_the_login(client: HtmlClient, asa: User) -> None:
     asa.password_hash = "inte en hash"
     assert log_in(client).status_code == 422
 
 
-def test_five_wrong_passwords_close_the_door_for_a_quarter_of_an_hour(
+def test_five_wrong_passwords_lock_the_login_for_fifteen_minutes(
     client: HtmlClient, asa: User, clock: Clock
 ) -> None:
     clock.stop("2017-02-15T12:00")
@@ -135,7 +133,7 @@ def test_five_wrong_passwords_close_the_door_for_a_quarter_of_an_hour(
     assert log_in(client).status_code == 303
 
 
-def test_a_right_password_forgets_the_wrong_ones(client: HtmlClient, asa: User) -> None:
+def test_successful_login_resets_the_failure_count(client: HtmlClient, asa: User) -> None:
     for _ in range(2):
         for _ in range(4):
             log_in(client, "fel lösenord här")
@@ -143,7 +141,7 @@ def test_a_right_password_forgets_the_wrong_ones(client: HtmlClient, asa: User) 
         client.post("/logga-ut")
 
 
-def test_twenty_tries_from_one_address_close_the_door_for_that_address(
+def test_twenty_failures_from_one_ip_address_lock_that_address(
     client: HtmlClient, asa: User
 ) -> None:
     for number in range(20):
@@ -168,7 +166,7 @@ def test_a_failed_try_is_counted_when_somebody_commits_all_the_same(
     assert len(db_session.scalars(select(LoginAttempt)).all()) == 1
 
 
-def test_a_password_that_was_hashed_more_cheaply_is_hashed_anew(
+def test_weaker_password_hash_is_upgraded_at_login(
     client: HtmlClient, db_session: Session, asa: User
 ) -> None:
     from argon2 import PasswordHasher
@@ -248,30 +246,30 @@ def test_a_session_lapses_after_a_fortnight_however_much_it_is_used(
 def test_the_last_use_is_written_at_most_every_ten_minutes_also_by_posts(
     client: HtmlClient, db_session: Session, asa: User, clock: Clock
 ) -> None:
-    def seen() -> timedelta:
+    def get_last_seen_offset() -> timedelta:
         row = db_session.scalars(select(LoginSession)).one()
         return row.last_seen_at - row.created_at
 
     log_in(client)
     clock.move(minutes=9)
     client.get("/mitt-konto")
-    assert seen() == timedelta(0)
+    assert get_last_seen_offset() == timedelta(0)
     clock.move(minutes=1)
     client.get("/mitt-konto")
-    assert seen() == timedelta(minutes=10)
+    assert get_last_seen_offset() == timedelta(minutes=10)
     clock.move(minutes=10)
     client.post("/mitt-konto", data={})
-    assert seen() == timedelta(minutes=20)
+    assert get_last_seen_offset() == timedelta(minutes=20)
 
 
-def test_who_is_signed_in_costs_two_statements(
+def test_loading_the_current_user_costs_two_statements(
     client: HtmlClient, asa: User, counting: Callable[..., object]
 ) -> None:
     log_in(client)
-    with counting() as seen:  # type: ignore[attr-defined]
+    with counting() as statements:  # type: ignore[attr-defined]
         client.get("/oversikt")
-    accounts = [s for s in seen if "login_session" in s]
-    seats = [s for s in seen if "FROM seat" in s and "person_id" in s]
+    accounts = [s for s in statements if "login_session" in s]
+    seats = [s for s in statements if "FROM seat" in s and "person_id" in s]
     assert len(accounts) == 1
     assert len(seats) >= 1
 
@@ -290,13 +288,13 @@ def test_roles_follow_the_seats_of_today_and_an_expired_seat_gives_nothing(
     assert client.get("/forbundet/personer").status_code == 403
 
 
-def test_what_was_written_when_the_login_lapsed_comes_back_to_be_saved(
+def test_form_posted_after_session_expiry_can_be_saved_after_login(
     client: HtmlClient, db_session: Session, asa: User, clock: Clock
 ) -> None:
     log_in(client)
     clock.move(hours=9)
-    typed = {"given_name": "Eva", "family_name": "Ek", "email": "eva@alvbygden.example"}
-    lapsed = client.post("/forbundet/personer/ny", data=typed)
+    fields = {"given_name": "Eva", "family_name": "Ek", "email": "eva@alvbygden.example"}
+    lapsed = client.post("/forbundet/personer/ny", data=fields)
     assert lapsed.status_code == 401
     form = lapsed.form("/logga-in-igen")
     wrong = client.post("/logga-in-igen", data=form | {"again-email": asa.email})
@@ -312,7 +310,7 @@ def test_what_was_written_when_the_login_lapsed_comes_back_to_be_saved(
     assert "Ek" in [p.family_name for p in queries.list_people(db_session)]
 
 
-def test_somebody_else_who_logs_in_is_told_whose_text_it_was(
+def test_different_user_logging_in_is_warned_that_the_text_is_anothers(
     client: HtmlClient, db_session: Session, asa: User, clock: Clock
 ) -> None:
     person = factory.create_person(db_session, "Bo Berg", email="bo@alvbygden.example")
@@ -347,7 +345,7 @@ def test_a_login_in_the_middle_of_writing_never_sends_the_text_elsewhere(
     assert page.location == "/oversikt"
 
 
-def test_the_password_is_confirmed_before_something_weighty(db_session: Session, asa: User) -> None:
+def test_password_confirmation_is_rate_limited(db_session: Session, asa: User) -> None:
     actor = factory.actor_for(asa)
     strong.confirm_password(db_session, actor=actor, password=factory.PASSWORD)
     for _ in range(5):
@@ -359,7 +357,7 @@ def test_the_password_is_confirmed_before_something_weighty(db_session: Session,
     assert refused.value.code == "accounts.too_many_failures"
 
 
-def test_what_is_too_old_to_say_anything_is_tidied_away(
+def test_old_sessions_and_login_attempts_are_deleted(
     client: HtmlClient, db_session: Session, asa: User, clock: Clock
 ) -> None:
     log_in(client, "fel lösenord här")

@@ -16,14 +16,14 @@ from app.funding.applications.services import Colleague, ensure_applicant_login
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from tests.factories import people
-from tests.factories.moving import bring, press
+from tests.factories.moving import submit_review, upload_for_import
 
-NAME, ADDRESS = "Viola Påhittsson", "annan@annat.example"
-HEAD = "Namn\tRoll\tOrgan\tMedlem\tE-post\n"
+NAME, EMAIL = "Viola Påhittsson", "annan@annat.example"
+HEADER_ROW = "Namn\tRoll\tOrgan\tMedlem\tE-post\n"
 SUBSTITUTE = f"{NAME}\tErsättare\tStyrelsen\tÄlvby kommun\t"
 
 
-def sign_up(session, name=NAME, email=ADDRESS):
+def sign_up(session, name=NAME, email=EMAIL):
     colleague = Colleague(*name.split(), email)
     return ensure_applicant_login(
         session, actor=None, colleague=colleague, link_of=str, self_service=True
@@ -54,51 +54,51 @@ def stranger(db_session, world):
 
 
 def test_an_import_asks_and_gives_a_namesake_nothing(db_session, stranger, office):
-    rows = f"{HEAD}{SUBSTITUTE}\n{NAME}\tLedamot\tArbetsutskottet\t\t\n"
-    review = bring(office, text=rows)
-    assert f"{NAME} ({ADDRESS}, självregistrerad)" in review.words
-    review = press(office, review)
-    assert list_roles(db_session) == [(ADDRESS, [Role.APPLICANT])]
+    rows = f"{HEADER_ROW}{SUBSTITUTE}\n{NAME}\tLedamot\tArbetsutskottet\t\t\n"
+    review = upload_for_import(office, text=rows)
+    assert f"{NAME} ({EMAIL}, självregistrerad)" in review.words
+    review = submit_review(office, review)
+    assert list_roles(db_session) == [(EMAIL, [Role.APPLICANT])]
 
     another = list_options(review, "same_as")[-1]
-    press(office, review, **{"0.same_as": another, "1.same_as": another})
-    expected = [("", [Role.REGULAR, Role.SUBSTITUTE]), (ADDRESS, [Role.APPLICANT])]
+    submit_review(office, review, **{"0.same_as": another, "1.same_as": another})
+    expected = [("", [Role.REGULAR, Role.SUBSTITUTE]), (EMAIL, [Role.APPLICANT])]
     assert list_roles(db_session) == expected
-    assert "2 fanns redan" in press(office, bring(office, text=rows)).words
+    assert "2 fanns redan" in submit_review(office, upload_for_import(office, text=rows)).words
 
 
 @pytest.mark.parametrize("by_address", [True, False])
 def test_the_office_joins_a_row_by_address_or_by_choice(db_session, stranger, office, by_address):
-    review = bring(office, text=HEAD + SUBSTITUTE + ADDRESS * by_address)
-    press(office, review, **({} if by_address else {"0.same_as": str(stranger.id)}))
-    assert list_roles(db_session) == [(ADDRESS, [Role.SUBSTITUTE, Role.APPLICANT])]
+    review = upload_for_import(office, text=HEADER_ROW + SUBSTITUTE + EMAIL * by_address)
+    submit_review(office, review, **({} if by_address else {"0.same_as": str(stranger.id)}))
+    assert list_roles(db_session) == [(EMAIL, [Role.SUBSTITUTE, Role.APPLICANT])]
 
 
 def test_a_typed_name_is_asked_about_again_when_another_namesake_signs_up(
     db_session, world, stranger, office
 ):
     path = f"/forbundet/organ/{world.board.id}/personer/ny"
-    typed = office.get(path).form() | {"given_name": "Viola", "family_name": "Påhittsson"}
-    typed["member_organisation_id"] = world.members[0].id
-    page = office.post(path, data=typed)
+    fields = office.get(path).form() | {"given_name": "Viola", "family_name": "Påhittsson"}
+    fields["member_organisation_id"] = world.members[0].id
+    page = office.post(path, data=fields)
     assert page.status_code == 422
-    assert office.post(path, data=typed | {"same_as": world.auditor.person_id}).status_code == 422
+    assert office.post(path, data=fields | {"same_as": world.auditor.person_id}).status_code == 422
 
     sign_up(db_session, email="tredje@annat.example")
-    page = office.post(path, data=typed | {"same_as": list_options(page, "same_as")[-1]})
+    page = office.post(path, data=fields | {"same_as": list_options(page, "same_as")[-1]})
     assert page.status_code == 422
-    office.post(path, data=typed | {"same_as": list_options(page, "same_as")[-1]})
+    office.post(path, data=fields | {"same_as": list_options(page, "same_as")[-1]})
     roles = [roles for _, roles in list_roles(db_session)]
     assert roles == [[Role.REGULAR], [Role.APPLICANT], [Role.APPLICANT]]
 
 
-def test_lists_mark_the_self_registered_and_tell_namesakes_apart(
+def test_lists_mark_self_registered_people_and_distinguish_namesakes(
     db_session, world, stranger, office
 ):
     people.create_person(db_session, NAME, email="viola@alvby.example")
     page = office.get(f"/forbundet/organ/{world.board.id}/platser/ny")
     assert page.tree.xpath('//option[contains(., "Viola")]/text()') == [
-        f"Påhittsson, Viola ({ADDRESS}, självregistrerad)",
+        f"Påhittsson, Viola ({EMAIL}, självregistrerad)",
         "Påhittsson, Viola (viola@alvby.example)",
     ]
     assert office.get("/forbundet/personer").words.count("Självregistrerad") == 1
@@ -120,7 +120,9 @@ def test_only_the_office_gives_a_login_to_the_address_of_a_seat(db_session, worl
 
 
 @pytest.mark.both_databases
-def test_the_migration_marks_those_whom_the_office_did_not_add(db_session, director, stranger):
+def test_migration_marks_people_not_added_by_the_office_as_self_registered(
+    db_session, director, stranger
+):
     def add(actor, name):
         colleague = Colleague("Ny", name, f"{name}@annat.example")
         return ensure_applicant_login(db_session, actor=actor, colleague=colleague, link_of=str)

@@ -19,8 +19,8 @@ from app.kernel.core.actor import Role
 from app.kernel.database import db
 from app.kernel.health import conditions
 from tests.factories.people import PASSWORD, create_login, create_person, create_seat
-from tests.support.health import ask_only
-from tests.support.oidc_provider import TENANT, bind, come_back, follow
+from tests.support.health import use_only_health_checks
+from tests.support.oidc_provider import TENANT, bind, complete_callback, post_and_follow
 from tests.support.second_factor import code_for
 
 pytestmark = pytest.mark.oidc
@@ -43,7 +43,7 @@ def list_logins(session):
     return [(row.user_id, row.opened_with) for row in session.scalars(select(LoginSession))]
 
 
-def shows(page, code, provider="BankID"):
+def shows_error(page, code, provider="BankID"):
     return outside.SENTENCES[f"outside.{code}"].format(provider=provider) in page.words
 
 
@@ -85,7 +85,7 @@ REFUSALS = [
 def test_a_faulty_answer_opens_no_login(provider, client, db_session, asa):
     for code, scene in REFUSALS:
         page = provider.visit(client, EID, **scene)
-        assert shows(page, code), (scene, page.words)
+        assert shows_error(page, code), (scene, page.words)
         assert list_logins(db_session) == []
 
     provider.visit(client, EID, token={"auth_time": NOON - 120, "alg": "PS256"})
@@ -101,36 +101,40 @@ def test_state_and_code_work_once_and_in_one_browser(provider, client, new_clien
     stranger = new_client()
     stranger.post(EID)
     for browser in (stranger, new_client()):
-        assert shows(browser.post(first), "unknown_attempt")
-    assert shows(client.post(first.replace("/eid/", "/plain/")), "unknown_attempt")
-    assert shows(come_back(client, first), "unknown_eid")
-    assert shows(come_back(client, first), "attempt_used")
+        assert shows_error(browser.post(first), "unknown_attempt")
+    assert shows_error(client.post(first.replace("/eid/", "/plain/")), "unknown_attempt")
+    assert shows_error(complete_callback(client, first), "unknown_eid")
+    assert shows_error(complete_callback(client, first), "attempt_used")
 
     provider.set_scene()
     second = provider.authenticate(client.post(EID))
     used_code = first.partition("code=")[2].partition("&")[0]
-    assert shows(come_back(client, second.replace("code=", f"code={used_code}&x=")), "refused")
+    assert shows_error(
+        complete_callback(client, second.replace("code=", f"code={used_code}&x=")), "refused"
+    )
     assert list_logins(db_session) == []
 
     third = provider.authenticate(client.post(EID))
-    come_back(client, third)
+    complete_callback(client, third)
     assert client.post(third).location == "/oversikt"
     assert stranger.post(third).status_code == 410
     assert len(list_logins(db_session)) == 1
 
 
-def test_back_after_a_login_goes_on_and_another_browsers_answer_is_explained(
+def test_repeated_callback_redirects_and_a_foreign_callback_shows_an_error(
     provider, client, new_client
 ):
     provider.set_scene()
-    own, foreign = (provider.authenticate(browser.post(EID)) for browser in (client, new_client()))
-    come_back(client, own)
+    own_callback, foreign_callback = (
+        provider.authenticate(browser.post(EID)) for browser in (client, new_client())
+    )
+    complete_callback(client, own_callback)
 
-    for path, is_explained in ((own, False), (foreign, True)):
+    for path, is_explained in ((own_callback, False), (foreign_callback, True)):
         assert client.get(path).location == "/oversikt"
         page = client.get("/mitt-konto")
-        assert shows(page, "unknown_attempt") is is_explained
-        assert not shows(page, "attempt_used")
+        assert shows_error(page, "unknown_attempt") is is_explained
+        assert not shows_error(page, "attempt_used")
 
 
 def test_nobody_is_sent_to_a_provider_that_has_stopped(provider, client, clock):
@@ -139,10 +143,10 @@ def test_nobody_is_sent_to_a_provider_that_has_stopped(provider, client, clock):
     provider.set_scene(down="/eid")
     clock.move(minutes=1)
 
-    assert shows(client.post(EID), "unavailable")
+    assert shows_error(client.post(EID), "unavailable")
 
 
-def test_no_sentence_begins_with_a_providers_name():
+def test_no_error_message_begins_with_a_provider_name():
     for sentence in outside.SENTENCES.values():
         assert ". {provider" not in f". {sentence}"
 
@@ -152,7 +156,7 @@ def test_an_attempt_expires_and_is_removed(provider, client, db_session, clock):
     path = provider.authenticate(client.post(EID))
     clock.move(minutes=10, seconds=1)
 
-    assert shows(come_back(client, path), "attempt_expired")
+    assert shows_error(complete_callback(client, path), "attempt_expired")
     assert list_logins(db_session) == []
     clock.move(days=1)
     attempts.delete_old_attempts(db_session)
@@ -163,7 +167,7 @@ def test_new_keys_are_fetched_at_most_once_a_minute(provider, client, db_session
     provider.visit(client, EID, sub="unknown")
     rotated = {"rotated": True, "token": {"key": "next"}}
 
-    assert shows(provider.visit(client, EID, **rotated), "bad_token")
+    assert shows_error(provider.visit(client, EID, **rotated), "bad_token")
     assert "/eid/jwks" not in provider.read_log()["requests"]
     clock.move(minutes=1)
     provider.visit(client, EID, **rotated)
@@ -189,17 +193,17 @@ def test_a_request_that_is_run_again_redeems_its_code_once(
 
 @pytest.mark.both_databases
 def test_no_transaction_is_open_while_the_provider_is_asked(provider, client, monkeypatch):
-    eid, held = providers.get_client("eid"), []
+    eid, open_connections = providers.get_client("eid"), []
     call = eid._call
 
     def watch(*args):
-        held.append(db.engine().pool.checkedout())
+        open_connections.append(db.engine().pool.checkedout())
         return call(*args)
 
     monkeypatch.setattr(eid, "_call", watch)
     provider.visit(client, EID)
 
-    assert held == [0, 0, 0]
+    assert open_connections == [0, 0, 0]
 
 
 def test_entra_is_known_by_tenant_and_oid_only(provider, client, db_session, asa):
@@ -210,7 +214,7 @@ def test_entra_is_known_by_tenant_and_oid_only(provider, client, db_session, asa
         ("no_subject", {"sub": OID}),
         ("unknown_account", {"claims": {"oid": "another", "email": asa.email}}),
     ):
-        assert shows(provider.visit(client, ENTRA, **scene), code, "Konto hos Älvby kommun")
+        assert shows_error(provider.visit(client, ENTRA, **scene), code, "Konto hos Älvby kommun")
     assert list_logins(db_session) == []
 
     provider.visit(client, ENTRA, name="Bo Berg", claims={"oid": OID, "email": bo.email})
@@ -241,9 +245,9 @@ def test_staff_without_a_password_can_add_the_factor_that_the_office_needs(
     new_password = {"password": PASSWORD, "again": PASSWORD}
     assert provider.visit(client, ENTRA, **STAFF).request.path == "/mitt-konto/tvasteg"
     begin = "/mitt-konto/tvasteg/kodapp/ny"
-    assert shows(client.post(begin, data={"password": "x"}), "no_password")
+    assert shows_error(client.post(begin, data={"password": "x"}), "no_password")
     clock.move(minutes=31)
-    assert shows(client.post("/mitt-konto/valj-losenord", data=new_password), "stale_login")
+    assert shows_error(client.post("/mitt-konto/valj-losenord", data=new_password), "stale_login")
 
     provider.visit(client, ENTRA, **STAFF)
     client.post("/mitt-konto/valj-losenord", data=new_password)
@@ -251,18 +255,18 @@ def test_staff_without_a_password_can_add_the_factor_that_the_office_needs(
     assert client.post(begin, data=new_password).status_code == 303
 
 
-def test_an_eid_login_makes_no_other_way_in(provider, client, db_session, asa):
+def test_eid_session_cannot_add_other_login_methods(provider, client, db_session, asa):
     provider.visit(client, EID)
     before = asa.password_hash
     form = {"present": PASSWORD, "password": "ett helt annat ord", "again": "ett helt annat ord"}
     for path in ("", "/valj-losenord", "/kopplingar/ny", "/tvasteg/kodapp/ny", "/tvasteg/kodapp"):
-        assert shows(client.post(f"/mitt-konto{path}", data=form), "opened_with_eid"), path
+        assert shows_error(client.post(f"/mitt-konto{path}", data=form), "opened_with_eid"), path
     for path in ("passnyckel/ny", "passnyckel/fraga", "reservkoder"):
-        assert shows(client.post(f"/mitt-konto/tvasteg/{path}"), "opened_with_eid"), path
+        assert shows_error(client.post(f"/mitt-konto/tvasteg/{path}"), "opened_with_eid"), path
     assert asa.password_hash == before
 
 
-def test_what_was_written_follows_through_a_new_login(
+def test_unsaved_text_survives_a_new_external_login(
     provider, client, sign_in, db_session, asa, clock
 ):
     sign_in(client, asa)
@@ -287,13 +291,13 @@ def test_a_provider_that_is_down_stops_only_its_own_button(
     provider, client, new_client, db_session, asa, clock, monkeypatch
 ):
     provider.set_scene(down="/eid")
-    assert all(shows(client.post(EID), "unavailable") for _ in range(2))
+    assert all(shows_error(client.post(EID), "unavailable") for _ in range(2))
     assert len(provider.read_log()["requests"]) == 1
     provider.visit(new_client(), ENTRA, down="/eid", **STAFF)
     new_client().post("/logga-in", data={"email": asa.email, "password": PASSWORD})
     assert list_logins(db_session) == [(asa.id, "entra"), (asa.id, None)]
 
-    ask_only(monkeypatch, providers.check_providers)
+    use_only_health_checks(monkeypatch, providers.check_providers)
     results = conditions.run_checks()
     assert [result.state for result in results] == ["varning", "rätt", "rätt"]
     assert "BankID går inte att använda" in results[0].sentence
@@ -302,19 +306,19 @@ def test_a_provider_that_is_down_stops_only_its_own_button(
     provider.set_scene()
     path = provider.authenticate(client.post(EID))
     provider.set_scene(down="/eid")
-    assert shows(follow(client, path, {}), "unavailable")
+    assert shows_error(post_and_follow(client, path, {}), "unavailable")
 
 
 @pytest.mark.sqlite_only
-def test_an_answer_that_never_ends_is_given_up(provider, client, monkeypatch, caplog):
+def test_slow_provider_response_times_out(provider, client, monkeypatch, caplog):
     monkeypatch.setattr("app.association.accounts.services.oidc.TIME_LIMIT", 0.3)
     provider.set_scene(slow="/eid")
 
-    assert shows(client.post(EID), "unavailable")
+    assert shows_error(client.post(EID), "unavailable")
     assert "svarar inte i tid" in caplog.text
 
 
-def test_the_check_tells_of_another_issuer_and_of_a_key_that_expires(provider):
+def test_health_check_warns_of_an_issuer_mismatch_and_an_expiring_key(provider):
     eid, plain = providers.get_client("eid"), providers.get_client("plain")
     eid.provider = replace(
         eid.provider, issuer=f"{eid.provider.issuer}/", expires=date(2017, 3, 17)

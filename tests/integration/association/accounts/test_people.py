@@ -20,19 +20,22 @@ from tests.support.html_client import HtmlClient
 
 NewClient = Callable[[], HtmlClient]
 Outbox = Callable[[], list[OutboxMessage]]
-NEW = "sju blåa båtar gungar"
+NEW_PASSWORD = "sju blåa båtar gungar"
 REGISTER = "/forbundet/personer"
 
 
-def typed(**values: str) -> dict[str, str]:
+def build_person_form(**values: str) -> dict[str, str]:
     return {"given_name": "Eva", "family_name": "Ek", "email": "", "telephone": "", **values}
 
 
-def test_a_person_is_added_found_in_order_and_noted(
+def test_added_person_is_listed_alphabetically_and_logged(
     client: HtmlClient, db_session: Session, office: Actor
 ) -> None:
     for name in ("Öst", "Zander", "Åker"):
-        assert client.post(f"{REGISTER}/ny", data=typed(family_name=name)).status_code == 303
+        assert (
+            client.post(f"{REGISTER}/ny", data=build_person_form(family_name=name)).status_code
+            == 303
+        )
     names = [row.family_name for row in queries.list_people(db_session)]
     assert names == ["Zander", "Åker", "Öberg", "Öst"]
     words = client.get(REGISTER).words
@@ -43,10 +46,10 @@ def test_a_person_is_added_found_in_order_and_noted(
     assert "lade till Eva Öst i personregistret" in page.words
 
 
-def test_what_is_wrong_stands_beside_its_field_and_nothing_typed_is_lost(
+def test_invalid_person_shows_field_errors_and_keeps_the_input(
     client: HtmlClient, office: Actor
 ) -> None:
-    values = typed(family_name=" ", email="eva.ek", title="rektor")
+    values = build_person_form(family_name=" ", email="eva.ek", title="rektor")
     page = client.post(f"{REGISTER}/ny", data=values)
     assert page.status_code == 422
     assert page.words.count("Fyll i efternamnet.") == 2
@@ -81,35 +84,35 @@ def test_facts_are_changed_and_the_former_ones_kept_in_the_log(
 def test_somebody_who_changes_name_takes_the_new_place_in_the_alphabet(
     client: HtmlClient, db_session: Session, bo: Person
 ) -> None:
-    address = f"{REGISTER}/{bo.id}/andra"
-    client.post(address, data=client.get(address).form() | {"family_name": "Öst"})
+    url = f"{REGISTER}/{bo.id}/andra"
+    client.post(url, data=client.get(url).form() | {"family_name": "Öst"})
 
     assert [row.family_name for row in queries.list_people(db_session)] == ["Öberg", "Öst"]
 
 
-def test_two_who_change_the_same_person_both_keep_their_text(
+def test_concurrent_person_edits_show_both_texts(
     client: HtmlClient, db_session: Session, bo: Person
 ) -> None:
-    address = f"{REGISTER}/{bo.id}/andra"
-    mine = client.get(address).form()
-    client.post(address, data=mine | {"title": "kommunalråd"})
-    page = client.post(address, data=mine | {"title": "rektor"})
+    url = f"{REGISTER}/{bo.id}/andra"
+    form = client.get(url).form()
+    client.post(url, data=form | {"title": "kommunalråd"})
+    page = client.post(url, data=form | {"title": "rektor"})
     assert page.status_code == 409
     assert "rektor" in page.text
     assert "kommunalråd" in page.words
     assert "Åsa Öberg sparade före dig" in page.words
-    again = client.post(address, data=page.form(address))
+    again = client.post(url, data=page.form(url))
     assert again.status_code == 303
     assert db_session.get_one(Person, bo.id).title == "rektor"
 
 
-def test_two_who_write_the_same_thing_do_not_disturb_each_other(
+def test_identical_concurrent_edits_do_not_conflict(
     client: HtmlClient, db_session: Session, bo: Person
 ) -> None:
-    address = f"{REGISTER}/{bo.id}/andra"
-    form = client.get(address).form() | {"title": "rektor"}
-    assert client.post(address, data=form).status_code == 303
-    assert client.post(address, data=form).status_code == 303
+    url = f"{REGISTER}/{bo.id}/andra"
+    form = client.get(url).form() | {"title": "rektor"}
+    assert client.post(url, data=form).status_code == 303
+    assert client.post(url, data=form).status_code == 303
     assert len(audit_log.list_entries(db_session, bo)) == 1
 
 
@@ -133,13 +136,13 @@ def test_the_login_follows_the_persons_address(
     client: HtmlClient, db_session: Session, bo: Person
 ) -> None:
     factory.create_login(db_session, bo)
-    address = f"{REGISTER}/{bo.id}/andra"
-    form = client.get(address).form()
-    assert client.post(address, data=form | {"email": "Bo.Ny@alvbygden.example"}).status_code == 303
+    url = f"{REGISTER}/{bo.id}/andra"
+    form = client.get(url).form()
+    assert client.post(url, data=form | {"email": "Bo.Ny@alvbygden.example"}).status_code == 303
     assert db_session.scalars(select(User.email).where(User.person_id == bo.id)).one() == (
         "bo.ny@alvbygden.example"
     )
-    page = client.post(address, data=client.get(address).form() | {"email": ""})
+    page = client.post(url, data=client.get(url).form() | {"email": ""})
     assert page.words.count("Fyll i en e-postadress.") == 2
 
 
@@ -147,8 +150,8 @@ def test_a_link_to_the_former_address_stops_working(
     client: HtmlClient, db_session: Session, bo: Person
 ) -> None:
     link = services.invite(db_session, actor=None, person_id=bo.id, email=bo.email)
-    address = f"{REGISTER}/{bo.id}/andra"
-    client.post(address, data=client.get(address).form() | {"email": "ny@alvbygden.example"})
+    url = f"{REGISTER}/{bo.id}/andra"
+    client.post(url, data=client.get(url).form() | {"email": "ny@alvbygden.example"})
     with pytest.raises(DomainError, match="invitation_expired"):
         services.get_usable_invitation(db_session, link.rpartition("/")[2])
 
@@ -159,16 +162,16 @@ def test_an_address_that_is_another_login_is_refused_beside_the_field(
     factory.create_login(db_session, bo)
     eva = factory.create_person(db_session, "Eva Ek", email="eva@alvbygden.example")
     factory.create_login(db_session, eva)
-    address = f"{REGISTER}/{eva.id}/andra"
-    form = client.get(address).form()
-    page = client.post(address, data=form | {"email": "BO@alvbygden.example", "title": "rektor"})
+    url = f"{REGISTER}/{eva.id}/andra"
+    form = client.get(url).form()
+    page = client.post(url, data=form | {"email": "BO@alvbygden.example", "title": "rektor"})
     assert page.status_code == 422
     assert page.words.count("E-postadressen används redan av Bo Berg.") == 2
     assert page.value("title") == "rektor"
 
 
 def test_two_without_logins_may_share_an_address(client: HtmlClient, bo: Person) -> None:
-    assert client.post(f"{REGISTER}/ny", data=typed(email=bo.email)).status_code == 303
+    assert client.post(f"{REGISTER}/ny", data=build_person_form(email=bo.email)).status_code == 303
 
 
 def test_one_cannot_close_ones_own_login(client: HtmlClient, office: Actor) -> None:
@@ -185,7 +188,7 @@ def test_the_auditor_reads_the_register_and_changes_nothing(
     assert "Lägg till en person" not in client.get(REGISTER).words
     assert "Ändra uppgifterna" not in client.get(f"{REGISTER}/{bo.id}").words
     assert client.get(f"{REGISTER}/{bo.id}/andra").status_code == 403
-    assert client.post(f"{REGISTER}/ny", data=typed()).status_code == 403
+    assert client.post(f"{REGISTER}/ny", data=build_person_form()).status_code == 403
 
 
 @pytest.mark.parametrize("role", [Role.CHAIR, Role.REGULAR, Role.MEMBER, Role.APPLICANT])
@@ -200,17 +203,17 @@ def test_others_do_not_see_the_register(
 def test_the_register_costs_as_many_statements_for_fifty_people_as_for_one(
     client: HtmlClient, db_session: Session, bo: Person, counting: Callable[..., object]
 ) -> None:
-    def statements() -> int:
-        with counting() as seen:  # type: ignore[attr-defined]
+    def count_statements() -> int:
+        with counting() as executed:  # type: ignore[attr-defined]
             client.get(REGISTER)
-        return len(seen)
+        return len(executed)
 
-    before = statements()
+    before = count_statements()
     for number in range(50):
         person = factory.create_person(db_session, f"Eva Ek{number}")
         factory.create_login(db_session, person, password=None)
         factory.create_seat(db_session, person, Role.ADMINISTRATOR)
-    assert statements() == before <= 6
+    assert count_statements() == before <= 6
 
 
 def test_a_user_that_does_not_exist_is_not_found(db_session: Session, office: Actor) -> None:

@@ -10,7 +10,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 from app.association.accounts.services.providers import check_providers, load_clients
 from app.config import ROOT, Settings, SettingsError
-from tests.conftest import SECRET, settings_for
+from tests.conftest import SECRET, build_settings
 from tests.factories.people import create_association
 from tests.support.oidc_provider import LOA3, TENANT
 
@@ -32,13 +32,13 @@ ENTRA = {
 }
 
 
-def section(values, name="eid"):
+def format_toml_section(values, name="eid"):
     lines = (f"{key} = {json.dumps(value)}" for key, value in values.items() if value is not None)
     return "\n".join([f'["{name}"]', *lines, ""])
 
 
 @pytest.fixture
-def write(tmp_path):
+def write_settings(tmp_path):
     for name, curve in (("key.pem", ec.SECP256R1()), ("p384.pem", ec.SECP384R1())):
         pem = ec.generate_private_key(curve).private_bytes(
             serialization.Encoding.PEM,
@@ -60,29 +60,35 @@ FAULTS = [
     ("", "ingen tjänst"),
     ("[eid", "går inte att läsa som TOML"),
     ('name = "BankID"', "name står utanför ett avsnitt"),
-    (section(EID, "Bank ID"), "Använd a–z"),
-    (section(EID | {"client": " "}), "[eid] client saknas"),
-    (section(EID | {"level": [LOA3]}), "Menar du levels?"),
-    (section(EID | {"levels": LOA3}), "levels ska vara en lista"),
-    (section(EID | {"levels": []}), "levels ska ange"),
-    (section(EID | {"exclusive": "true"}), "true eller false"),
-    (section(EID | {"expires": "2028-01-01"}), "ett datum utan citattecken"),
-    (section(EID | {"kind": "saml"}), 'kind ska vara "eid"'),
-    (section(EID | {"issuer": "http://broker.example"}), "börjar med https://"),
-    (section(EID | {"issuer": "http://127.0.0.1:9"}), "börjar med https://"),
-    (section(EID | {"issuer": "https://[broker"}), "börjar med https://"),
-    (section(EID | {"issuer": "broker.example"}), "börjar med https://"),
-    (section(EID | {"issuer": "https://a.example/.well-known/x"}), "sluta före /.well-known/"),
-    (section(EID | {"key": None}), "antingen key"),
-    (section(EID | {"key": "other.pem"}), "other.pem finns inte"),
-    (section(EID | {"key": "secret"}), "privat nyckel i PEM"),
-    (section(EID | {"key": "p384.pem"}), "privat nyckel i PEM"),
-    (section(EID) + section(EID, "two"), "[two] issuer är samma som i [eid]"),
-    (section(ENTRA | {"secret_file": None}), "secret_file saknas"),
-    (section(ENTRA | {"secret_file": "empty"}), "hemligheten på en rad"),
-    (section(ENTRA | {"levels": [LOA3]}), 'levels gäller bara kind = "eid"'),
+    (format_toml_section(EID, "Bank ID"), "Använd a–z"),
+    (format_toml_section(EID | {"client": " "}), "[eid] client saknas"),
+    (format_toml_section(EID | {"level": [LOA3]}), "Menar du levels?"),
+    (format_toml_section(EID | {"levels": LOA3}), "levels ska vara en lista"),
+    (format_toml_section(EID | {"levels": []}), "levels ska ange"),
+    (format_toml_section(EID | {"exclusive": "true"}), "true eller false"),
+    (format_toml_section(EID | {"expires": "2028-01-01"}), "ett datum utan citattecken"),
+    (format_toml_section(EID | {"kind": "saml"}), 'kind ska vara "eid"'),
+    (format_toml_section(EID | {"issuer": "http://broker.example"}), "börjar med https://"),
+    (format_toml_section(EID | {"issuer": "http://127.0.0.1:9"}), "börjar med https://"),
+    (format_toml_section(EID | {"issuer": "https://[broker"}), "börjar med https://"),
+    (format_toml_section(EID | {"issuer": "broker.example"}), "börjar med https://"),
+    (
+        format_toml_section(EID | {"issuer": "https://a.example/.well-known/x"}),
+        "sluta före /.well-known/",
+    ),
+    (format_toml_section(EID | {"key": None}), "antingen key"),
+    (format_toml_section(EID | {"key": "other.pem"}), "other.pem finns inte"),
+    (format_toml_section(EID | {"key": "secret"}), "privat nyckel i PEM"),
+    (format_toml_section(EID | {"key": "p384.pem"}), "privat nyckel i PEM"),
+    (
+        format_toml_section(EID) + format_toml_section(EID, "two"),
+        "[two] issuer är samma som i [eid]",
+    ),
+    (format_toml_section(ENTRA | {"secret_file": None}), "secret_file saknas"),
+    (format_toml_section(ENTRA | {"secret_file": "empty"}), "hemligheten på en rad"),
+    (format_toml_section(ENTRA | {"levels": [LOA3]}), 'levels gäller bara kind = "eid"'),
     *(
-        (section(ENTRA | {"issuer": f"{MICROSOFT}/{tenant}/v2.0"}), "katalog-id")
+        (format_toml_section(ENTRA | {"issuer": f"{MICROSOFT}/{tenant}/v2.0"}), "katalog-id")
         for tenant in (
             *("common", "organizations", "consumers", "{tenantid}", "alvby.onmicrosoft.com"),
             "9188040d-6c67-4c5b-b112-36a304b66dad",
@@ -92,13 +98,13 @@ FAULTS = [
 
 
 @pytest.mark.sqlite_only
-def test_each_fault_is_named(write, tmp_path):
-    for text, words in FAULTS:
-        path = write(text)
+def test_each_settings_error_has_a_specific_message(write_settings, tmp_path):
+    for text, message in FAULTS:
+        path = write_settings(text)
         with pytest.raises(SettingsError) as refusal:
-            load_clients(settings_for("sqlite://", tmp_path, login_file=path, production=True))
+            load_clients(build_settings("sqlite://", tmp_path, login_file=path, production=True))
         assert refusal.value.message.startswith(f"KLUBBA_LOGIN={path}: ")
-        assert words in refusal.value.message
+        assert message in refusal.value.message
 
 
 @pytest.mark.sqlite_only
@@ -107,18 +113,24 @@ def test_a_file_in_another_encoding_is_to_be_saved_as_utf8(tmp_path, encoding):
     path = tmp_path / "login.toml"
     path.write_text('[alvby]\nname = "konto hos Älvby kommun"\n', encoding)
     with pytest.raises(SettingsError, match="Spara den som UTF-8"):
-        load_clients(settings_for("sqlite://", tmp_path, login_file=path))
+        load_clients(build_settings("sqlite://", tmp_path, login_file=path))
 
 
 @pytest.mark.sqlite_only
 def test_each_application_has_its_own_providers_and_a_fault_stops_the_start(
-    make_app, write, app, db_session
+    make_app, write_settings, app, db_session
 ):
     create_association(db_session)
     db_session.commit()
     with pytest.raises(SettingsError, match="katalog-id"):
-        make_app(login_file=write(section(ENTRA | {"issuer": f"{MICROSOFT}/common/v2.0"})))
-    path = write("\ufeff" + section(EID) + section(ENTRA, "kommun"))
+        make_app(
+            login_file=write_settings(
+                format_toml_section(ENTRA | {"issuer": f"{MICROSOFT}/common/v2.0"})
+            )
+        )
+    path = write_settings(
+        "\ufeff" + format_toml_section(EID) + format_toml_section(ENTRA, "kommun")
+    )
     environment = {"KLUBBA_LOGIN": str(path), "SECRET_KEY": SECRET}
     other = make_app(login_file=Settings.from_env(environment).login_file).test_client()
 
@@ -148,11 +160,13 @@ def test_without_providers_their_libraries_are_not_imported(tmp_path):
 
 
 @pytest.mark.sqlite_only
-def test_a_key_that_may_not_be_read_is_not_called_missing(write, tmp_path, monkeypatch):
+def test_a_key_that_may_not_be_read_is_not_called_missing(write_settings, tmp_path, monkeypatch):
     def refuse(_path):
         raise PermissionError
 
-    settings = settings_for("sqlite://", tmp_path, login_file=write(section(EID)))
+    settings = build_settings(
+        "sqlite://", tmp_path, login_file=write_settings(format_toml_section(EID))
+    )
     monkeypatch.setattr(type(tmp_path), "read_bytes", refuse)  # root may read anything
     with pytest.raises(SettingsError, match="får programmets användare inte läsa"):
         load_clients(settings)

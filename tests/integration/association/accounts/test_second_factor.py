@@ -18,7 +18,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database.encryption import get_fernet
 from tests.conftest import Clock
 from tests.factories import people as factory
-from tests.integration.association.accounts.conftest import add
+from tests.integration.association.accounts.conftest import register_passkey
 from tests.support.authenticator import Authenticator
 from tests.support.second_factor import SECRET, code_for, enrol
 
@@ -29,7 +29,7 @@ def confirm(session: Session, actor: Actor, **values: str) -> str:
     return strong.confirm_strongly(session, actor=actor, **{"password": factory.PASSWORD, **values})
 
 
-def refused(code: str, call: Callable[[], object]) -> None:
+def assert_refused(code: str, call: Callable[[], object]) -> None:
     with pytest.raises(DomainError) as error:
         call()
     assert error.value.code == code
@@ -39,18 +39,18 @@ class TestConfirmingStrongly:
     def test_without_a_second_factor_it_says_where_to_add_one(
         self, db_session: Session, actor: Actor
     ) -> None:
-        refused("accounts.no_second_factor", lambda: confirm(db_session, actor))
+        assert_refused("accounts.no_second_factor", lambda: confirm(db_session, actor))
 
-    def test_a_password_and_a_code_do_and_a_code_does_once(
+    def test_password_and_code_confirm_and_a_code_is_single_use(
         self, db_session: Session, actor: Actor, asa: User, clock: Clock
     ) -> None:
         code = code_for(db_session, asa)
         assert confirm(db_session, actor, code=f"{code[:3]} {code[3:]}") == "password_totp"
-        refused("accounts.code_used", lambda: confirm(db_session, actor, code=code))
+        assert_refused("accounts.code_used", lambda: confirm(db_session, actor, code=code))
         clock.move(seconds=30)
-        refused("accounts.code_used", lambda: confirm(db_session, actor, code=code))
+        assert_refused("accounts.code_used", lambda: confirm(db_session, actor, code=code))
         clock.move(seconds=31)
-        refused("accounts.wrong_code", lambda: confirm(db_session, actor, code=code))
+        assert_refused("accounts.wrong_code", lambda: confirm(db_session, actor, code=code))
 
     @pytest.mark.parametrize(
         ("seconds", "fits"), [(-60, False), (-30, True), (30, True), (60, False)]
@@ -59,38 +59,40 @@ class TestConfirmingStrongly:
         self, db_session: Session, actor: Actor, asa: User, seconds: int, fits: bool
     ) -> None:
         enrol(db_session, asa)
-        shown = strong.compute_totp_code(
+        app_code = strong.compute_totp_code(
             SECRET, compute_totp_counter(kernel_clock.now()) + seconds // 30
         )
         if fits:
-            assert confirm(db_session, actor, code=shown) == "password_totp"
+            assert confirm(db_session, actor, code=app_code) == "password_totp"
         else:
-            refused("accounts.wrong_code", lambda: confirm(db_session, actor, code=shown))
+            assert_refused("accounts.wrong_code", lambda: confirm(db_session, actor, code=app_code))
 
     def test_the_password_is_asked_for_too(
         self, db_session: Session, actor: Actor, asa: User
     ) -> None:
         code = code_for(db_session, asa)
-        refused(
+        assert_refused(
             "accounts.wrong_password", lambda: confirm(db_session, actor, password="fel", code=code)
         )
-        refused("accounts.code_missing", lambda: confirm(db_session, actor))
+        assert_refused("accounts.code_missing", lambda: confirm(db_session, actor))
 
-    def test_five_wrong_codes_close_the_door_as_wrong_passwords_do(
+    def test_five_wrong_codes_lock_the_confirmation(
         self, db_session: Session, actor: Actor, asa: User
     ) -> None:
         enrol(db_session, asa)
         for _ in range(5):
-            refused("accounts.wrong_code", lambda: confirm(db_session, actor, code="000000"))
+            assert_refused("accounts.wrong_code", lambda: confirm(db_session, actor, code="000000"))
         code = code_for(db_session, asa)
-        refused("accounts.too_many_failures", lambda: confirm(db_session, actor, code=code))
+        assert_refused("accounts.too_many_failures", lambda: confirm(db_session, actor, code=code))
 
     def test_a_recovery_code_signs_nothing(
         self, db_session: Session, actor: Actor, asa: User
     ) -> None:
         enrol(db_session, asa)
         spare = strong.create_recovery_codes(db_session, asa.id)[0]
-        refused("accounts.recovery_only_login", lambda: confirm(db_session, actor, code=spare))
+        assert_refused(
+            "accounts.recovery_only_login", lambda: confirm(db_session, actor, code=spare)
+        )
 
     def test_a_new_secret_key_makes_the_app_unreadable_and_says_what_to_do(
         self, db_session: Session, actor: Actor, asa: User
@@ -101,7 +103,9 @@ class TestConfirmingStrongly:
             .encrypt(SECRET.encode())
             .decode()
         )
-        refused("accounts.factor_unreadable", lambda: confirm(db_session, actor, code="123456"))
+        assert_refused(
+            "accounts.factor_unreadable", lambda: confirm(db_session, actor, code="123456")
+        )
 
     def test_an_app_that_has_shown_no_code_yet_does_not_count(
         self, db_session: Session, actor: Actor, asa: User, passkey: Authenticator
@@ -109,7 +113,7 @@ class TestConfirmingStrongly:
         enrol(db_session, asa).confirmed_at = None
         db_session.flush()
         code = strong.compute_totp_code(SECRET, compute_totp_counter(kernel_clock.now()))
-        refused("accounts.wrong_code", lambda: confirm(db_session, actor, code=code))
+        assert_refused("accounts.wrong_code", lambda: confirm(db_session, actor, code=code))
 
 
 class TestPasskeys:
@@ -126,7 +130,7 @@ class TestPasskeys:
         self, db_session: Session, actor: Actor, passkey: Authenticator
     ) -> None:
         answer = self.sign(db_session, actor, passkey, A)
-        refused(
+        assert_refused(
             "accounts.passkey_lapsed",
             lambda: confirm(db_session, actor, assertion=answer, bound_to=B),
         )
@@ -138,34 +142,36 @@ class TestPasskeys:
         answer = self.sign(db_session, actor, passkey)
         assert confirm(db_session, actor, assertion=answer, bound_to=A)
         again = lambda: confirm(db_session, actor, assertion=answer, bound_to=A)  # noqa: E731
-        refused("accounts.passkey_lapsed", again)
+        assert_refused("accounts.passkey_lapsed", again)
         late = self.sign(db_session, actor, passkey)
         clock.move(minutes=5)
-        refused(
+        assert_refused(
             "accounts.passkey_lapsed",
             lambda: confirm(db_session, actor, assertion=late, bound_to=A),
         )
 
-    def test_an_answer_to_something_else_signs_nothing(
+    def test_assertion_for_another_purpose_cannot_sign(
         self, db_session: Session, actor: Actor, passkey: Authenticator
     ) -> None:
         options = passkeys.begin_assertion(db_session, actor.user_id, purpose=Purpose.MANAGE)
         answer = passkey.get(options)
-        refused("accounts.passkey_lapsed", lambda: confirm(db_session, actor, assertion=answer))
+        assert_refused(
+            "accounts.passkey_lapsed", lambda: confirm(db_session, actor, assertion=answer)
+        )
 
     def test_another_key_and_another_site_are_refused(
         self, db_session: Session, actor: Actor, passkey: Authenticator
     ) -> None:
-        held = passkey.credential_id
+        credential_id = passkey.credential_id
         for stranger in (
-            Authenticator(passkey.origin, passkey.host, credential_id=held),
+            Authenticator(passkey.origin, passkey.host, credential_id=credential_id),
             Authenticator(
                 "https://annan.example", "annan.example", passkey.key, passkey.credential_id
             ),
             Authenticator(passkey.origin, passkey.host),
         ):
             answer = self.sign(db_session, actor, stranger)
-            refused(
+            assert_refused(
                 "accounts.wrong_passkey",
                 lambda answer=answer: confirm(db_session, actor, assertion=answer, bound_to=A),
             )
@@ -178,30 +184,30 @@ class TestPasskeys:
         assert confirm(db_session, actor, assertion=first, bound_to=A)
         passkey.used = 2
         copied = self.sign(db_session, actor, passkey)
-        refused(
+        assert_refused(
             "accounts.wrong_passkey",
             lambda: confirm(db_session, actor, assertion=copied, bound_to=A),
         )
 
     @pytest.mark.parametrize("text", ["", "[]", "{}", "inte json", '{"id": 1, "response": {}}'])
-    def test_what_no_passkey_would_answer_is_refused(
+    def test_malformed_assertion_is_refused(
         self, db_session: Session, actor: Actor, passkey: Authenticator, text: str
     ) -> None:
         expected = "accounts.wrong_passkey" if text else "accounts.code_missing"
-        refused(expected, lambda: confirm(db_session, actor, assertion=text, bound_to=A))
+        assert_refused(expected, lambda: confirm(db_session, actor, assertion=text, bound_to=A))
 
-    def test_an_answer_without_what_was_asked_is_refused(
+    def test_assertion_without_client_data_is_refused(
         self, db_session: Session, actor: Actor, passkey: Authenticator
     ) -> None:
         answer = json.loads(self.sign(db_session, actor, passkey))
         del answer["response"]["clientDataJSON"]
-        refused(
+        assert_refused(
             "accounts.wrong_passkey",
             lambda: confirm(db_session, actor, assertion=json.dumps(answer), bound_to=A),
         )
 
     def test_without_a_passkey_nothing_is_asked(self, db_session: Session, actor: Actor) -> None:
-        refused(
+        assert_refused(
             "accounts.no_second_factor",
             lambda: passkeys.begin_assertion(db_session, actor.user_id, purpose=Purpose.MANAGE),
         )
@@ -209,12 +215,18 @@ class TestPasskeys:
     def test_a_passkey_needs_a_name_and_is_added_once(
         self, db_session: Session, actor: Actor, passkey: Authenticator
     ) -> None:
-        refused("accounts.passkey_unnamed", lambda: add(db_session, actor, passkey, " "))
-        refused("accounts.passkey_taken", lambda: add(db_session, actor, passkey))
+        assert_refused(
+            "accounts.passkey_unnamed", lambda: register_passkey(db_session, actor, passkey, " ")
+        )
+        assert_refused(
+            "accounts.passkey_taken", lambda: register_passkey(db_session, actor, passkey)
+        )
         broken = Authenticator("https://annan.example", "annan.example")
-        refused("accounts.wrong_passkey", lambda: add(db_session, actor, broken))
+        assert_refused(
+            "accounts.wrong_passkey", lambda: register_passkey(db_session, actor, broken)
+        )
 
-    def test_the_database_refuses_a_signing_question_about_nothing(
+    def test_database_refuses_a_signing_challenge_without_a_document(
         self, db_session: Session, actor: Actor, passkey: Authenticator
     ) -> None:
         with pytest.raises(IntegrityError):

@@ -21,7 +21,7 @@ from app.kernel.database.audit_log import AuditEntry
 from app.kernel.mail.outbox import OutboxMessage
 from tests.conftest import Clock
 from tests.factories import people as factory
-from tests.integration.association.accounts.conftest import add
+from tests.integration.association.accounts.conftest import register_passkey
 from tests.support.authenticator import Authenticator
 from tests.support.html_client import HtmlClient
 from tests.support.second_factor import code_for, enrol
@@ -29,7 +29,7 @@ from tests.support.second_factor import code_for, enrol
 TWO_STEPS = "/mitt-konto/tvasteg"
 
 
-def refused(code: str, call: Callable[[], object]) -> None:
+def assert_refused(code: str, call: Callable[[], object]) -> None:
     with pytest.raises(DomainError) as error:
         call()
     assert error.value.code == code
@@ -40,7 +40,7 @@ def log_in(client: HtmlClient, password: str = factory.PASSWORD) -> Any:
 
 
 class TestAddingAnApp:
-    def test_the_way_from_the_password_to_recovery_codes(
+    def test_adding_an_app_needs_password_and_code_and_gives_recovery_codes(
         self, client: HtmlClient, db_session: Session, asa: User, sign_in: Any
     ) -> None:
         sign_in(client, asa)
@@ -97,49 +97,51 @@ class TestAddingAnApp:
         self, client: HtmlClient, db_session: Session, asa: User, sign_in: Any
     ) -> None:
         sign_in(client, asa)
-        made = Authenticator("http://127.0.0.1:8000", "127.0.0.1")
+        authenticator = Authenticator("http://127.0.0.1:8000", "127.0.0.1")
         assert client.get(f"{TWO_STEPS}/passnyckel/ny").status_code == 200
-        asked = client.post(f"{TWO_STEPS}/passnyckel/fraga")
+        options = client.post(f"{TWO_STEPS}/passnyckel/fraga")
         values = {"password": factory.PASSWORD, "name": "Datorn"}
         lacking = client.post(f"{TWO_STEPS}/passnyckel/ny", data=values)
         assert lacking.status_code == 422
-        values["credential"] = made.create(asked.text)
+        values["credential"] = authenticator.create(options.text)
         assert client.post(f"{TWO_STEPS}/passnyckel/ny", data=values).text.count("<li><code>") == 10
         assert "Datorn" in client.get(TWO_STEPS).words
         enrol(db_session, asa)
-        found = db_session.scalars(select(Passkey)).one()
-        own = f"{TWO_STEPS}/passnyckel/{found.id}/ta-bort"
-        assert "kvar ett annat sätt" in client.get(own).words
-        question = client.post(f"{TWO_STEPS}/fraga", data={"purpose": "manage"})
-        answer = {"password": factory.PASSWORD, "assertion": made.get(question.text)}
-        assert client.post(own, data=answer | {"password": "fel lösenord"}).status_code == 422
-        question = client.post(f"{TWO_STEPS}/fraga", data={"purpose": "manage"})
-        answer["assertion"] = made.get(question.text)
-        assert client.post(own, data=answer).location == TWO_STEPS
-        assert client.get(own).status_code == 404
+        stored_passkey = db_session.scalars(select(Passkey)).one()
+        removal_url = f"{TWO_STEPS}/passnyckel/{stored_passkey.id}/ta-bort"
+        assert "kvar ett annat sätt" in client.get(removal_url).words
+        challenge = client.post(f"{TWO_STEPS}/fraga", data={"purpose": "manage"})
+        answer = {"password": factory.PASSWORD, "assertion": authenticator.get(challenge.text)}
+        assert (
+            client.post(removal_url, data=answer | {"password": "fel lösenord"}).status_code == 422
+        )
+        challenge = client.post(f"{TWO_STEPS}/fraga", data={"purpose": "manage"})
+        answer["assertion"] = authenticator.get(challenge.text)
+        assert client.post(removal_url, data=answer).location == TWO_STEPS
+        assert client.get(removal_url).status_code == 404
 
     def test_a_second_passkey_gives_no_new_recovery_codes(
         self, db_session: Session, actor: Actor, passkey: Authenticator
     ) -> None:
         another = Authenticator(passkey.origin, passkey.host)
-        assert add(db_session, actor, another, "Nyckeln") == []
+        assert register_passkey(db_session, actor, another, "Nyckeln") == []
 
-    def test_what_a_passkey_may_be_asked_is_limited(
+    def test_invalid_passkey_challenge_request_is_refused(
         self, client: HtmlClient, db_session: Session, asa: User, sign_in: Any
     ) -> None:
         sign_in(client, asa)
         for values in ({}, {"purpose": "login"}, {"purpose": "sign", "bound_to": "kort"}):
             assert client.post(f"{TWO_STEPS}/fraga", data=values).status_code == 400
 
-    def test_somebody_elses_passkey_is_not_there(
+    def test_another_users_passkey_is_not_found(
         self, db_session: Session, actor: Actor, passkey: Authenticator
     ) -> None:
-        found = db_session.scalars(select(Passkey)).one()
+        stored_passkey = db_session.scalars(select(Passkey)).one()
         other = factory.create_login(db_session, factory.create_person(db_session, "Bo Berg"))
         with pytest.raises(NotFound):
-            factors.get_own_passkey(db_session, factory.actor_for(other), found.id)
+            factors.get_own_passkey(db_session, factory.actor_for(other), stored_passkey.id)
 
-    def test_a_code_without_an_app_that_waits_is_not_there(
+    def test_confirming_without_a_pending_app_raises_not_found(
         self, db_session: Session, actor: Actor
     ) -> None:
         with pytest.raises(NotFound):
@@ -149,42 +151,42 @@ class TestAddingAnApp:
 class TestLoggingIn:
     SECOND = "/logga-in/andra-steget"
 
-    def test_who_has_a_second_factor_is_asked_for_it(
+    def test_user_with_a_second_factor_is_asked_for_it(
         self, client: HtmlClient, db_session: Session, asa: User
     ) -> None:
         enrol(db_session, asa)
-        asked = client.post(
+        redirect = client.post(
             "/logga-in?next=/mitt-konto",
             data={"email": asa.email, "password": factory.PASSWORD},
         )
-        assert asked.location == f"{self.SECOND}?next=/mitt-konto"
+        assert redirect.location == f"{self.SECOND}?next=/mitt-konto"
         assert client.get("/mitt-konto").status_code == 303  # no session yet
-        page = client.get(asked.location)
+        page = client.get(redirect.location)
         assert page.heading == "Bekräfta att det är du"
-        wrong = client.post(asked.location, data={"code": "000000"})
+        wrong = client.post(redirect.location, data={"code": "000000"})
         assert wrong.status_code == 422
-        done = client.post(asked.location, data={"code": code_for(db_session, asa)})
+        done = client.post(redirect.location, data={"code": code_for(db_session, asa)})
         assert done.location == "/mitt-konto"
         assert client.get("/mitt-konto").status_code == 200
         assert client.get(self.SECOND).location == "/logga-in"
 
-    def test_a_passkey_or_a_recovery_code_does_too(
+    def test_passkey_or_recovery_code_passes_the_second_step(
         self, client: HtmlClient, db_session: Session, asa: User, passkey: Authenticator
     ) -> None:
         log_in(client)
         assert "Använd passnyckeln" in client.get(self.SECOND).words
-        question = client.post(f"{self.SECOND}/fraga")
-        answer = {"assertion": passkey.get(question.text)}
+        challenge = client.post(f"{self.SECOND}/fraga")
+        answer = {"assertion": passkey.get(challenge.text)}
         assert client.post(self.SECOND, data=answer).status_code == 303
         client.post("/logga-ut")
-        spare = strong.create_recovery_codes(db_session, asa.id)[0]
+        recovery_code = strong.create_recovery_codes(db_session, asa.id)[0]
         log_in(client)
-        assert client.post(self.SECOND, data={"code": spare.upper()}).status_code == 303
+        assert client.post(self.SECOND, data={"code": recovery_code.upper()}).status_code == 303
         client.post("/logga-ut")
         log_in(client)
-        assert client.post(self.SECOND, data={"code": spare}).status_code == 422
-        told = db_session.scalars(select(AuditEntry.action)).all()
-        assert told.count("accounts.recovery_code") == 1
+        assert client.post(self.SECOND, data={"code": recovery_code}).status_code == 422
+        actions = db_session.scalars(select(AuditEntry.action)).all()
+        assert actions.count("accounts.recovery_code") == 1
 
     def test_five_wrong_codes_close_the_second_step_also_after_the_password_again(
         self, client: HtmlClient, db_session: Session, asa: User
@@ -207,7 +209,7 @@ class TestLoggingIn:
         late = client.post(self.SECOND, data={"code": code_for(db_session, asa)})
         assert late.location == "/logga-in"
         assert "Logga in på nytt." in client.get("/logga-in").words
-        refused(
+        assert_refused(
             "accounts.pending_lapsed",
             lambda: sessions.begin_second_step(db_session, token="okänd"),
         )
@@ -229,7 +231,7 @@ class TestLoggingIn:
         done = client.post(chosen.location, data={"code": code_for(db_session, asa)})
         assert done.status_code == 303
 
-    def test_what_was_written_when_the_login_lapsed_follows_through_both_steps(
+    def test_unsaved_text_survives_both_login_steps(
         self, client: HtmlClient, db_session: Session, asa: User, clock: Clock
     ) -> None:
         factory.create_seat(db_session, asa.person, Role.ADMINISTRATOR)
@@ -267,17 +269,17 @@ class TestLoggingIn:
         assert page.heading == "Logga in igen"
         assert page.value("kept-x") == "text"
 
-    def test_an_association_may_do_without_at_login(
+    def test_association_may_disable_the_second_factor_at_login(
         self, client: HtmlClient, db_session: Session, asa: User
     ) -> None:
-        setting(db_session, "never")
+        set_second_factor_policy(db_session, "never")
         enrol(db_session, asa)
         assert log_in(client).location == "/oversikt"
 
-    def test_an_association_may_demand_it_of_the_office(
+    def test_association_may_require_a_second_factor_of_the_office(
         self, client: HtmlClient, db_session: Session, asa: User
     ) -> None:
-        setting(db_session, "office")
+        set_second_factor_policy(db_session, "office")
         factory.create_seat(db_session, asa.person, Role.DIRECTOR)
         assert log_in(client).status_code == 303
         assert client.get("/forbundet/personer").location == TWO_STEPS
@@ -288,23 +290,23 @@ class TestLoggingIn:
         assert client.post(f"{TWO_STEPS}/kodapp", data={"code": code}).status_code == 200
         assert client.get("/forbundet/personer").status_code == 200
 
-    def test_the_demand_on_the_office_does_not_meet_others(
+    def test_office_requirement_does_not_apply_to_other_users(
         self, client: HtmlClient, db_session: Session, asa: User
     ) -> None:
-        setting(db_session, "office")
+        set_second_factor_policy(db_session, "office")
         log_in(client)
         assert client.get("/mitt-konto").status_code == 200
 
 
-def setting(session: Session, value: str) -> None:
+def set_second_factor_policy(session: Session, policy: str) -> None:
     from app.association.organisation.models import Setting
 
-    session.add(Setting(name="login_second_factor", value=value, changed_at=kernel_clock.now()))
+    session.add(Setting(name="login_second_factor", value=policy, changed_at=kernel_clock.now()))
     session.flush()
 
 
 class TestTheOffice:
-    def test_resets_somebody_and_the_person_is_told(
+    def test_reset_removes_the_second_factor_and_notifies_the_user(
         self,
         client: HtmlClient,
         new_client: Callable[[], HtmlClient],
@@ -314,21 +316,21 @@ class TestTheOffice:
         outbox: Any,
     ) -> None:
         enrol(db_session, asa)
-        theirs = new_client()
-        sign_in(theirs, asa)
+        user_browser = new_client()
+        sign_in(user_browser, asa)
         sign_in(client, Role.DIRECTOR)
-        own = f"/forbundet/personer/{asa.person_id}"
-        assert "Återställ tvåstegsinloggningen" in client.get(own).words
-        assert "har träffat" in client.get(f"{own}/aterstall-tvasteg").words
-        assert client.post(f"{own}/aterstall-tvasteg").location == own
+        person_url = f"/forbundet/personer/{asa.person_id}"
+        assert "Återställ tvåstegsinloggningen" in client.get(person_url).words
+        assert "har träffat" in client.get(f"{person_url}/aterstall-tvasteg").words
+        assert client.post(f"{person_url}/aterstall-tvasteg").location == person_url
         assert not queries.has_second_factor(db_session, asa.id)
-        assert theirs.get("/mitt-konto").status_code == 303
+        assert user_browser.get("/mitt-konto").status_code == 303
         assert outbox()[-1].heading == "Din tvåstegsinloggning är återställd"
-        assert "återställde tvåstegsinloggningen" in client.get(own).words
-        again = client.post(f"{own}/aterstall-tvasteg")
+        assert "återställde tvåstegsinloggningen" in client.get(person_url).words
+        again = client.post(f"{person_url}/aterstall-tvasteg")
         assert "ingen tvåstegsinloggning att återställa" in again.words
 
-    def test_resets_neither_its_own_nor_what_is_not_there(
+    def test_reset_is_refused_for_oneself_and_for_a_person_without_a_login(
         self, db_session: Session, asa: User
     ) -> None:
         enrol(db_session, asa)
@@ -346,7 +348,7 @@ class TestTheOffice:
             assert error.value.code == code
 
 
-def test_old_questions_and_waiting_logins_are_tidied_away(
+def test_old_challenges_and_pending_logins_are_deleted(
     client: HtmlClient, db_session: Session, actor: Actor, passkey: Authenticator, clock: Clock
 ) -> None:
     passkeys.begin_assertion(db_session, actor.user_id, purpose=Purpose.MANAGE)
@@ -354,21 +356,21 @@ def test_old_questions_and_waiting_logins_are_tidied_away(
     clock.move(days=91)
     with db.committing(db_session):
         sessions.delete_expired_records(db_session)
-    left = db_session.scalars(select(PasskeyChallenge.purpose)).all()
-    assert left == [Purpose.REGISTER]  # Answered challenges are kept.
+    remaining = db_session.scalars(select(PasskeyChallenge.purpose)).all()
+    assert remaining == [Purpose.REGISTER]  # Answered challenges are kept.
 
 
-def test_who_has_lost_everything_and_has_nobody_to_ask_is_helped_at_the_command_line(
+def test_second_factor_can_be_reset_from_the_command_line(
     client: HtmlClient, db_session: Session, asa: User, outbox: Callable[[], list[OutboxMessage]]
 ) -> None:
     enrol(db_session, asa)
     db_session.commit()
     run = client.application.test_cli_runner().invoke
-    done = run(args=["accounts", "reset-second-factor", asa.email])
-    assert "är borttagen. Logga in med lösenordet" in done.output
+    command_run = run(args=["accounts", "reset-second-factor", asa.email])
+    assert "är borttagen. Logga in med lösenordet" in command_run.output
     db_session.expire_all()
     assert log_in(client).location == "/oversikt"
-    assert [letter.recipient for letter in outbox()] == [asa.email]
+    assert [email.recipient for email in outbox()] == [asa.email]
     assert "Den som sköter servern" in outbox()[0].body
     assert (
         "ingen tvåstegsinloggning"

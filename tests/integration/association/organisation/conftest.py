@@ -14,9 +14,9 @@ from tests.support.html_client import HtmlClient
 
 @pytest.fixture
 def world(db_session: Session, clock: Clock) -> World:
-    made = factory.create_world(db_session, logins=False)
+    new_world = factory.create_world(db_session, logins=False)
     db_session.commit()
-    return made
+    return new_world
 
 
 @pytest.fixture

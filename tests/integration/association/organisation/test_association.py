@@ -43,7 +43,7 @@ def test_a_whole_association_shows_its_parts_and_lacks_nothing(
     assert "Alla parter är medlemmar" in page.words
 
 
-def test_what_the_rules_find_missing_stands_beside_the_facts(
+def test_rule_warnings_are_shown_on_the_association_page(
     client: HtmlClient, db_session: Session, world: World, office: Actor
 ) -> None:
     """Rules F1, F7, F9 and F11 warn, and each line leads to its place."""
@@ -58,7 +58,7 @@ def test_what_the_rules_find_missing_stands_beside_the_facts(
     assert "Utträdde 2017-01-31" in words
 
 
-def test_the_facts_are_changed_and_a_wrong_organisation_number_is_not(
+def test_details_are_saved_and_an_invalid_organisation_number_is_refused(
     client: HtmlClient, db_session: Session, office: Actor
 ) -> None:
     form = client.get("/forbundet/andra").form()
@@ -75,10 +75,10 @@ def test_the_facts_are_changed_and_a_wrong_organisation_number_is_not(
     assert client.post("/forbundet/andra", data=right).status_code == 303
 
 
-def test_two_who_change_the_facts_both_keep_their_text(client: HtmlClient, office: Actor) -> None:
-    mine = client.get("/forbundet/andra").form()
-    client.post("/forbundet/andra", data=mine | {"town": "Norrsele"})
-    page = client.post("/forbundet/andra", data=mine | {"town": "Sörsele"})
+def test_concurrent_edits_of_the_details_show_both_texts(client: HtmlClient, office: Actor) -> None:
+    form = client.get("/forbundet/andra").form()
+    client.post("/forbundet/andra", data=form | {"town": "Norrsele"})
+    page = client.post("/forbundet/andra", data=form | {"town": "Sörsele"})
     assert page.status_code == 409
     assert "Norrsele" in page.words
     assert "Sörsele" in page.text
@@ -108,18 +108,16 @@ class TestMembers:
         assert page.words.count("Välj vilken typ av medlem det är.") == 2
         assert page.value("name") == "Sörsele kommun"
 
-    def test_a_member_that_has_left_stays_in_what_has_been(
+    def test_former_member_is_kept_but_not_listed_after_leaving(
         self, client: HtmlClient, db_session: Session, world: World, office: Actor
     ) -> None:
-        address = f"/forbundet/medlemmar/{world.members[4].id}"
-        form = client.get(address).form()
-        wrong = client.post(address, data=form | {"left_on": "2017-06-31"})
+        url = f"/forbundet/medlemmar/{world.members[4].id}"
+        form = client.get(url).form()
+        wrong = client.post(url, data=form | {"left_on": "2017-06-31"})
         assert "Datumet 2017-06-31 finns inte." in wrong.words
-        wrong = client.post(
-            address, data=form | {"joined_on": "2018-01-01", "left_on": "2017-02-01"}
-        )
+        wrong = client.post(url, data=form | {"joined_on": "2018-01-01", "left_on": "2017-02-01"})
         assert "Sista dagen ligger före den första." in wrong.words
-        assert client.post(address, data=form | {"left_on": "2017-02-01"}).status_code == 303
+        assert client.post(url, data=form | {"left_on": "2017-02-01"}).status_code == 303
         names = [m.name for m in queries.list_members(db_session, date(2017, 2, 2))]
         assert "Norrsele kommun" not in names
         assert "Norrsele kommun" in [m.name for m in queries.list_members(db_session)]
@@ -179,15 +177,15 @@ class TestBodies:
         self, client: HtmlClient, db_session: Session, office: Actor
     ) -> None:
         form = {"name": "Utvecklingsgruppen", "kind": BodyKind.PREPARATORY}
-        made = client.post("/forbundet/organ/ny", data=form)
-        assert client.get(made.location).heading == "Utvecklingsgruppen"
+        created = client.post("/forbundet/organ/ny", data=form)
+        assert client.get(created.location).heading == "Utvecklingsgruppen"
         again = client.post("/forbundet/organ/ny", data=form)
         assert again.words.count("Det finns redan ett organ som heter Utvecklingsgruppen.") == 2
-        address = f"{made.location}/andra"
-        changed = client.get(address).form() | {"name": "Gruppen", "ended_on": "2017-02-01"}
-        assert client.post(address, data=changed).status_code == 303
+        url = f"{created.location}/andra"
+        changed = client.get(url).form() | {"name": "Gruppen", "ended_on": "2017-02-01"}
+        assert client.post(url, data=changed).status_code == 303
         assert "Gruppen" not in [b.name for b in queries.list_bodies(db_session, date(2017, 2, 2))]
-        assert "Upphörde 1 februari 2017." in client.get(made.location).words
+        assert "Upphörde 1 februari 2017." in client.get(created.location).words
         assert "Upphörde 2017-02-01" in client.get("/forbundet").words
 
     def test_a_body_cannot_take_anothers_name(
@@ -267,7 +265,7 @@ def test_the_auditor_reads_everything_and_changes_nothing(
 
 
 @pytest.mark.parametrize("who", ["chair", "group"])
-def test_others_see_nothing_of_it(
+def test_other_roles_cannot_open_the_association_pages(
     client: HtmlClient, sign_in: SignIn, world: World, who: str
 ) -> None:
     sign_in(client, world.chair if who == "chair" else world.group_users[0])
@@ -293,16 +291,16 @@ def test_an_empty_association_says_what_to_do_first(
 def test_the_page_costs_the_same_for_many_seats_as_for_few(
     client: HtmlClient, db_session: Session, world: World, office: Actor, counting: Counting
 ) -> None:
-    def statements() -> int:
-        with counting() as seen:  # type: ignore[attr-defined]
+    def count_statements() -> int:
+        with counting() as executed:  # type: ignore[attr-defined]
             client.get("/forbundet")
-        return len(seen)
+        return len(executed)
 
-    before = statements()
+    before = count_statements()
     for number in range(30):
         person = factory.create_person(db_session, f"Eva Ek{number}")
         factory.create_seat(db_session, person, Role.MEMBER, body=world.group)
-    assert statements() == before <= 14
+    assert count_statements() == before <= 14
 
 
 def test_before_the_set_up_there_is_no_association(db_session: Session) -> None:
@@ -312,17 +310,17 @@ def test_before_the_set_up_there_is_no_association(db_session: Session) -> None:
     assert queries.get_last_member_position(db_session) == 0
 
 
-def test_seats_and_bodies_are_kept_whole_by_the_database(db_session: Session, world: World) -> None:
+def test_database_refuses_invalid_seats_and_bodies(db_session: Session, world: World) -> None:
     from sqlalchemy.exc import IntegrityError
 
     person = world.chair.person_id
     day = date(2017, 1, 1)
-    wrong = (
+    invalid_rows = (
         Seat(person_id=person, role=Role.CHAIR, body_id=None, valid_from=day),
         Seat(person_id=person, role=Role.AUDITOR, body_id=world.board.id, valid_from=day),
         Seat(person_id=person, role=Role.AUDITOR, valid_from=day, valid_to=date(2016, 1, 1)),
         Body(name="Styrelsen", kind=BodyKind.PREPARATORY),
     )
-    for row in wrong:
+    for row in invalid_rows:
         with pytest.raises(IntegrityError), db.committing(db_session):
             db_session.add(row)

@@ -65,10 +65,10 @@ def test_a_committee_seat_ends_with_the_board_seat_or_the_office_is_asked(
     assert task not in office.get("/oversikt").text
 
     path = f"/forbundet/platser/{board_seat.id}"
-    typed = office.get(path).form() | {"valid_to": "2017-02-28"}
+    fields = office.get(path).form() | {"valid_to": "2017-02-28"}
     if not ends_too:
-        del typed["ends_committee_seats"]
-    assert office.post(path, data=typed).status_code == 303
+        del fields["ends_committee_seats"]
+    assert office.post(path, data=fields).status_code == 303
 
     (stored,) = queries.list_body_seats(db_session, body_id=committee.id)
     assert stored.valid_to == (date(2017, 2, 28) if ends_too else None)

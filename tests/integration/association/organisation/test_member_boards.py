@@ -16,16 +16,16 @@ from tests.factories.people import create_member_boards, create_notice_board
 TODAY = date(2017, 2, 15)
 
 
-def add(session, name, party_type=PartyType.MUNICIPALITY, **values):
+def add_member(session, name, party_type=PartyType.MUNICIPALITY, **values):
     return services.add_member(session, actor=None, name=name, party_type=party_type, **values)
 
 
-def test_a_new_kommun_or_region_gets_a_board_and_a_name_proves_nothing(db_session):
+def test_new_region_gets_a_notice_board_and_a_matching_name_is_not_a_link(db_session):
     create_notice_board(db_session, "Malå kommuns anslagstavla", digital=False)
 
-    add(db_session, "Försäkringskassan", PartyType.STATE_FK)
-    region = add(db_session, "Region Norr", PartyType.REGION)
-    add(db_session, "Malå kommun")
+    add_member(db_session, "Försäkringskassan", PartyType.STATE_FK)
+    region = add_member(db_session, "Region Norr", PartyType.REGION)
+    add_member(db_session, "Malå kommun")
 
     assert [(b.name, b.member_organisation_id) for b in queries.list_notice_boards(db_session)] == [
         ("Malå kommuns anslagstavla", None),
@@ -65,13 +65,13 @@ def test_rule_f1_only_a_kommun_outside_the_regions_needs_no_region(db_session):
     parties = (PartyType.STATE_AF, PartyType.STATE_FK, PartyType.MUNICIPALITY)
     members = {number: ("Medlem", party) for number, party in enumerate(parties)}
 
-    def warns(outside_region):
-        found = list_shortcomings(members, [], Charter(), TODAY, outside_region=outside_region)
-        return any(shortcoming.rule == "F1" for shortcoming in found)
+    def has_f1_warning(outside_region):
+        warnings = list_shortcomings(members, [], Charter(), TODAY, outside_region=outside_region)
+        return any(shortcoming.rule == "F1" for shortcoming in warnings)
 
-    assert (warns(()), warns({2})) == (True, False)
+    assert (has_f1_warning(()), has_f1_warning({2})) == (True, False)
     with pytest.raises(DomainError, match="outside_region_kind"):
-        add(db_session, "Region Norr", PartyType.REGION, outside_region=True)
+        add_member(db_session, "Region Norr", PartyType.REGION, outside_region=True)
 
 
 def test_rule_f11_a_term_is_four_years_at_most(db_session):
@@ -81,4 +81,4 @@ def test_rule_f11_a_term_is_four_years_at_most(db_session):
         services.change_settings(db_session, actor=None, charter=too_long)
 
     assert refused.value.field == "term_years"
-    assert [one.place for one in list_shortcomings({}, [], too_long, TODAY)][-1] == "term"
+    assert [warning.place for warning in list_shortcomings({}, [], too_long, TODAY)][-1] == "term"

@@ -15,7 +15,7 @@ from app.kernel.core.errors import DomainError
 from tests.factories.people import create_body, create_login, create_person, create_seat
 
 PATH = "/forbundet/ny-mandatperiod"
-EVE, FIRST_DAY = date(2019, 3, 31), date(2019, 4, 1)
+LAST_DAY_OF_OLD_TERM, FIRST_DAY = date(2019, 3, 31), date(2019, 4, 1)
 
 
 @pytest.fixture
@@ -41,27 +41,31 @@ def test_the_change_is_reviewed_and_then_saved_whole(db_session, world, office, 
     create_seat(db_session, vice_chair, Role.REGULAR, body=committee)
     create_seat(db_session, chair, Role.MEMBER, body=world.group)
     create_login(db_session, create_person(db_session, "Viola Ny", self_registered=True))
-    before, old, vice = list_board(db_session, EVE), keys[chair.name], keys[vice_chair.name]
+    before, old, vice = (
+        list_board(db_session, LAST_DAY_OF_OLD_TERM),
+        keys[chair.name],
+        keys[vice_chair.name],
+    )
     assert PATH in office.get("/oversikt").text
 
-    typed = office.get(PATH).form() | {
+    fields = office.get(PATH).form() | {
         f"{old}-given_name": "Viola",
         f"{old}-family_name": "Ny",
         f"{old}-role": "vice_chair",
         f"{vice}-role": "chair",
         f"{keys['Rut Boman']}-person": "",
     }
-    asking = office.post(PATH, data=typed)
+    asking = office.post(PATH, data=fields)
     assert asking.status_code == 422
-    typed[f"{old}-same_as"] = asking.tree.xpath('//input[@type="radio"]/@value')[-1]
-    review = office.post(PATH, data=typed)
+    fields[f"{old}-same_as"] = asking.tree.xpath('//input[@type="radio"]/@value')[-1]
+    review = office.post(PATH, data=fields)
     assert len(review.tree.xpath('//input[@name="ending"]')) == 3
     assert list_board(db_session, FIRST_DAY) == {}
     assert office.post(PATH, data=review.form() | {"do": "edit"}).form()[f"{vice}-role"] == "chair"
 
     for _ in range(2):  # a second press adds nothing
         office.post(PATH, data=review.form() | {"do": "save"})
-    assert list_board(db_session, EVE) == before
+    assert list_board(db_session, LAST_DAY_OF_OLD_TERM) == before
     expected = {name: before[name] for name in before.keys() - {chair.name, "Rut Boman"}}
     expected["Viola Ny"] = Role.VICE_CHAIR, before[chair.name][1]
     expected[vice_chair.name] = Role.CHAIR, before[vice_chair.name][1]
@@ -81,10 +85,10 @@ def test_the_change_is_reviewed_and_then_saved_whole(db_session, world, office, 
 def test_an_early_term_cuts_the_old_one_and_a_late_entry_finds_the_last_board(
     db_session, world, office, as_user, clock
 ):
-    before = list_board(db_session, EVE)
+    before = list_board(db_session, LAST_DAY_OF_OLD_TERM)
     early = {"first_day": "2019-03-10", "last_day": "2019-03-20", "do": "save"}
     assert office.post(PATH, data=office.get(PATH).form() | early).status_code == 303
-    assert list_board(db_session, EVE) == {}
+    assert list_board(db_session, LAST_DAY_OF_OLD_TERM) == {}
 
     clock.stop("2019-05-01T12:00")
     office = as_user(world.director)
@@ -92,9 +96,9 @@ def test_an_early_term_cuts_the_old_one_and_a_late_entry_finds_the_last_board(
     assert list_board(db_session, date(2019, 3, 21)) == before
 
 
-def test_a_fault_saves_nothing(db_session, world, office, keys):
+def test_invalid_form_saves_nothing(db_session, world, office, keys):
     seats, key = queries.list_body_seats(db_session, body_id=world.board.id), keys["Rut Boman"]
-    typed = office.get(PATH).form() | {"first_day": "2019-03-15", "do": "save"}
+    fields = office.get(PATH).form() | {"first_day": "2019-03-15", "do": "save"}
     for fault in (
         {f"{key}-role": "chair"},
         {f"{key}-person": str(world.chair.person_id)},
@@ -102,11 +106,11 @@ def test_a_fault_saves_nothing(db_session, world, office, keys):
         {"first_day": "2010-01-01"},
         {"last_day": "2019-01-01"},
     ):
-        assert office.post(PATH, data=typed | fault).status_code == 422, fault
+        assert office.post(PATH, data=fields | fault).status_code == 422, fault
     assert queries.list_body_seats(db_session, body_id=world.board.id) == seats
 
 
-def test_choices_that_clash_are_not_called_stored_seats(db_session, world, director, office):
+def test_clashing_appointments_have_their_own_error_codes(db_session, world, director, office):
     first, second, *_ = terms.list_places(db_session)
     chair, other = world.chair.person_id, world.vice_chair.person_id
     for person, code in ((chair, "term_person_twice"), (other, "term_role_twice")):
@@ -122,12 +126,12 @@ def test_choices_that_clash_are_not_called_stored_seats(db_session, world, direc
 def test_a_typed_person_with_anothers_address_is_asked_about(db_session, world, office, keys):
     key = keys["Rut Boman"]
     person = {"given_name": "Viola", "family_name": "Ny", "email": world.chair.email}
-    typed = office.get(PATH).form() | {f"{key}-{name}": value for name, value in person.items()}
+    fields = office.get(PATH).form() | {f"{key}-{name}": value for name, value in person.items()}
 
-    question = office.post(PATH, data=typed | {"do": "save"})
+    question = office.post(PATH, data=fields | {"do": "save"})
     holder, somebody_else = question.tree.xpath('//input[@type="radio"]/@value')
     assert (question.status_code, holder) == (422, str(world.chair.person_id))
-    office.post(PATH, data=typed | {"do": "save", f"{key}-same_as": somebody_else})
+    office.post(PATH, data=fields | {"do": "save", f"{key}-same_as": somebody_else})
     assert "Viola Ny" in list_board(db_session, FIRST_DAY)
 
     added = office.post(

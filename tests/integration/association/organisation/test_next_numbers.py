@@ -19,8 +19,8 @@ __all__ = ["world"]
 PAGE = "/forbundet/nummer"
 
 
-def save(client, page=None, **typed):
-    return client.post(PAGE, data=(page or client.get(PAGE)).form() | typed)
+def save_numbers(client, page=None, **fields):
+    return client.post(PAGE, data=(page or client.get(PAGE)).form() | fields)
 
 
 def test_rule_num_a_mistyped_start_is_corrected_until_a_number_is_given(
@@ -29,28 +29,28 @@ def test_rule_num_a_mistyped_start_is_corrected_until_a_number_is_given(
     sign_in(client, world.director)
     field = f"paragraph_{world.board.id}_2016"
 
-    assert save(client, **{field: "560"}).status_code == 303
-    assert save(client, **{field: "§ 57"}).status_code == 303
-    _meeting, version = cycle.frozen(db_session, world)
+    assert save_numbers(client, **{field: "560"}).status_code == 303
+    assert save_numbers(client, **{field: "§ 57"}).status_code == 303
+    _meeting, version = cycle.create_frozen_minutes(db_session, world)
 
     assert version.file_version.data["paragrafspann"] == "§§ 57–64"
-    refused = save(client, **{field: "64"})
+    refused = save_numbers(client, **{field: "64"})
     assert refused.status_code == 422
     assert "§ 64 finns redan, och inget nummer ges två gånger. Skriv 65 eller" in refused.words
     assert "ändrade nästa § för Styrelsen från § 560 till § 57" in refused.words
 
 
-def test_rule_num_cases_and_decisions_outside_meetings_go_on_where_the_office_says(
+def test_rule_num_office_sets_the_next_case_and_delegated_decision_numbers(
     db_session, world, client, sign_in
 ):
     charter = replace(queries.get_charter(db_session), per_capsulam=True)
     services.change_settings(db_session, actor=cycle.office(world), charter=charter)
     sign_in(client, world.director)
 
-    save(client, case_2016="2016-14", delegation_urgent_2016="3", per_capsulam_2016="2/16")
+    save_numbers(client, case_2016="2016-14", delegation_urgent_2016="3", per_capsulam_2016="2/16")
 
-    told = "Nästa nummer blir 2016/0014, Ordförandebeslut 3/2016, Per capsulam 2/2016."
-    assert told in client.get(PAGE).words
+    confirmation = "Nästa nummer blir 2016/0014, Ordförandebeslut 3/2016, Per capsulam 2/2016."
+    assert confirmation in client.get(PAGE).words
     assert register.open_case(db_session, actor=None, heading="Budget").number == "2016/0014"
     assert "Nästa blir 2017/0001" in client.get(f"{PAGE}?ar=2017").words
     assert client.get(f"{PAGE}?ar=1999").status_code == 404
@@ -63,7 +63,7 @@ def test_rule_num_a_series_that_went_on_while_the_page_was_open_is_left_alone(
     page = client.get(PAGE)
     register.open_case(db_session, actor=None, heading="Budget")
 
-    assert save(client, page, delegation_delegated_2016="9").status_code == 303
+    assert save_numbers(client, page, delegation_delegated_2016="9").status_code == 303
     assert counters.get_last(db_session, "case:2016") == 1
 
 
@@ -71,11 +71,11 @@ def test_rule_num_all_numbers_are_kept_or_none(db_session, world, client, sign_i
     counters.continue_from(db_session, "case:2016", 13)
     sign_in(client, world.director)
 
-    refused = save(client, case_2016="13", **{f"paragraph_{world.board.id}_2016": "57"})
+    refused = save_numbers(client, case_2016="13", **{f"paragraph_{world.board.id}_2016": "57"})
 
     assert "2016/0013 finns redan" in refused.words
     assert "Nästa blir § 57" not in client.get(PAGE).words
-    unread = save(client, case_2016="2015-20").words
+    unread = save_numbers(client, case_2016="2015-20").words
     assert "Skriv löpnumret för 2016" in unread
     assert "Skriv ett nummer från 1" not in unread
 

@@ -18,7 +18,7 @@ __all__ = ["world"]
 PAGE = "/forbundet/installningar/paragrafnummer"
 
 
-def add(session, world, from_year, pattern="§ {number}/{year}", body=None):
+def add_pattern(session, world, from_year, pattern="§ {number}/{year}", body=None):
     return services.add_paragraph_pattern(
         session,
         actor=cycle.office(world),
@@ -28,51 +28,57 @@ def add(session, world, from_year, pattern="§ {number}/{year}", body=None):
     )
 
 
-def refusal_of(act, *args):
+def catch_refusal(act, *args):
     with pytest.raises(DomainError) as refusal:
         act(*args)
     return refusal.value.code, refusal.value.field
 
 
 def test_rule_num_the_minutes_follow_the_bodys_pattern_of_the_year(db_session, world):
-    add(db_session, world, 2016, "Nvsf {number}")
-    add(db_session, world, 2017)
+    add_pattern(db_session, world, 2016, "Nvsf {number}")
+    add_pattern(db_session, world, 2017)
 
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
 
     data = version.file_version.data
     assert [row["nummer"] for row in data["paragrafer"]][:2] == ["Nvsf 1", "Nvsf 2"]
     assert data["paragrafspann"] == "Nvsf 1–8"
-    assert cycle.facts(db_session, meeting).at(1).label == "Nvsf 1"
+    assert cycle.load_minutes_facts(db_session, meeting).at(1).label == "Nvsf 1"
 
 
 def test_rule_num_a_year_in_which_numbers_are_given_is_not_renumbered(db_session, world):
-    cycle.frozen(db_session, world)
+    cycle.create_frozen_minutes(db_session, world)
 
-    assert refusal_of(add, db_session, world, 2016) == ("association.numbers_given", "from_year")
-    assert refusal_of(add, db_session, world, 2010) == ("association.numbers_given", "from_year")
-    add(db_session, world, 2017)
-    add(db_session, world, 2016, body=world.group)
+    assert catch_refusal(add_pattern, db_session, world, 2016) == (
+        "association.numbers_given",
+        "from_year",
+    )
+    assert catch_refusal(add_pattern, db_session, world, 2010) == (
+        "association.numbers_given",
+        "from_year",
+    )
+    add_pattern(db_session, world, 2017)
+    add_pattern(db_session, world, 2016, body=world.group)
 
 
-def test_rule_num_a_pattern_that_numbers_are_given_by_stays(db_session, world):
-    kept, later = add(db_session, world, 2016), add(db_session, world, 2018)
+def test_rule_num_pattern_in_use_cannot_be_removed(db_session, world):
+    in_use, later = add_pattern(db_session, world, 2016), add_pattern(db_session, world, 2018)
     db_session.flush()
-    cycle.frozen(db_session, world)
+    cycle.create_frozen_minutes(db_session, world)
 
     def remove(row):
         services.remove_paragraph_pattern(db_session, actor=cycle.office(world), pattern_id=row.id)
 
-    assert refusal_of(remove, kept) == ("association.pattern_in_use", None)
+    assert catch_refusal(remove, in_use) == ("association.pattern_in_use", None)
     remove(later)
     db_session.flush()
-    assert [one.from_year for one in queries.get_charter(db_session).paragraph_patterns] == [2016]
+    assert [
+        pattern.from_year for pattern in queries.get_charter(db_session).paragraph_patterns
+    ] == [2016]
 
 
-def test_rule_num_the_associations_own_pattern_stays_where_numbers_are_given_by_it(
-    db_session, world, client, sign_in
-):
-    cycle.frozen(db_session, world)
+def test_rule_num_default_pattern_cannot_change_while_in_use(db_session, world, client, sign_in):
+    cycle.create_frozen_minutes(db_session, world)
     sign_in(client, world.director)
     form = client.get("/forbundet/installningar").form()
 
@@ -88,9 +94,9 @@ def test_rule_num_the_associations_own_pattern_stays_where_numbers_are_given_by_
 def test_rule_num_the_associations_own_pattern_is_free_where_every_body_has_its_own(
     db_session, world, client, sign_in
 ):
-    add(db_session, world, 2016)
+    add_pattern(db_session, world, 2016)
     db_session.flush()
-    cycle.frozen(db_session, world)
+    cycle.create_frozen_minutes(db_session, world)
     sign_in(client, world.director)
     form = client.get("/forbundet/installningar").form()
 
@@ -110,18 +116,16 @@ def test_rule_num_the_associations_own_pattern_is_free_where_every_body_has_its_
         (2017, "§ {number}", ("association.pattern_exists", "from_year")),
     ],
 )
-def test_rule_num_a_pattern_that_cannot_hold_is_refused(
-    db_session, world, from_year, pattern, expected
-):
-    add(db_session, world, 2017)
+def test_rule_num_invalid_pattern_is_refused(db_session, world, from_year, pattern, expected):
+    add_pattern(db_session, world, 2017)
     db_session.flush()
 
-    assert refusal_of(add, db_session, world, from_year, pattern) == expected
+    assert catch_refusal(add_pattern, db_session, world, from_year, pattern) == expected
 
 
 @pytest.mark.parametrize("values", [{"from_year": 18}, {"pattern": "§"}, {"body_id": 999}, {}])
-def test_the_database_refuses_what_the_services_would(db_session, world, values):
-    add(db_session, world, 2017)
+def test_database_refuses_invalid_and_duplicate_patterns(db_session, world, values):
+    add_pattern(db_session, world, 2017)
     db_session.flush()
     row = {"body_id": world.board.id, "from_year": 2017, "pattern": "§ {number}", **values}
 
@@ -129,27 +133,27 @@ def test_the_database_refuses_what_the_services_would(db_session, world, values)
         db_session.execute(insert(ParagraphPattern).values(**row))
 
 
-def test_the_office_adds_looks_and_removes(db_session, world, client, sign_in):
+def test_office_previews_adds_and_removes_a_pattern(db_session, world, client, sign_in):
     sign_in(client, world.administrator)
     page = client.get(PAGE)
     form = {"body": str(world.board.id), "from_year": "2017", "pattern": "§ {nummer}/{år}"}
 
     assert "Inget organ har ett eget mönster" in page.words
     assert "{nummer} blir § 63" in page.words
-    shown = client.post(PAGE, data=form | {"do": "show"})
-    assert "Exempel: § 63/2017" in shown.words
+    preview = client.post(PAGE, data=form | {"do": "show"})
+    assert "Exempel: § 63/2017" in preview.words
     assert client.post(PAGE, data=form).status_code == 303
     assert "Styrelsen 2017 § {nummer}/{år} § 63/2017" in client.get(PAGE).words
-    kept = queries.get_charter(db_session).paragraph_patterns[0]
-    assert client.post(f"{PAGE}/{kept.id}/ta-bort").status_code == 303
+    stored_pattern = queries.get_charter(db_session).paragraph_patterns[0]
+    assert client.post(f"{PAGE}/{stored_pattern.id}/ta-bort").status_code == 303
     assert queries.get_charter(db_session).paragraph_patterns == ()
-    assert client.post(f"{PAGE}/{kept.id}/ta-bort").status_code == 404
+    assert client.post(f"{PAGE}/{stored_pattern.id}/ta-bort").status_code == 404
 
 
-def test_refusals_are_said_on_the_page(db_session, world, client, sign_in):
-    kept = add(db_session, world, 2016)
+def test_pattern_errors_are_shown_on_the_page(db_session, world, client, sign_in):
+    in_use = add_pattern(db_session, world, 2016)
     db_session.flush()
-    cycle.frozen(db_session, world)
+    cycle.create_frozen_minutes(db_session, world)
     db_session.commit()
     sign_in(client, world.administrator)
     form = {"body": str(world.board.id), "from_year": "2015", "pattern": "§"}
@@ -158,16 +162,16 @@ def test_refusals_are_said_on_the_page(db_session, world, client, sign_in):
         page = client.post(PAGE, data=form | {"do": do})
         assert page.status_code == 422
         assert "Mönstret ska innehålla {nummer}" in page.words
-    taken = client.post(PAGE, data=form | {"from_year": "2016", "pattern": "Nvsf {nummer}"})
-    assert "Styrelsen har redan ett mönster från 2016." in taken.words
+    duplicate = client.post(PAGE, data=form | {"from_year": "2016", "pattern": "Nvsf {nummer}"})
+    assert "Styrelsen har redan ett mönster från 2016." in duplicate.words
     assert client.post(PAGE, data=form | {"from_year": ""}).status_code == 422
-    removing = client.post(f"{PAGE}/{kept.id}/ta-bort")
+    removing = client.post(f"{PAGE}/{in_use.id}/ta-bort")
     assert removing.status_code == 422
     assert "enligt mönstret, och nummer ändras aldrig" in removing.words
 
 
 def test_the_board_reads_and_changes_nothing(db_session, world, client, sign_in):
-    add(db_session, world, 2017)
+    add_pattern(db_session, world, 2017)
     sign_in(client, world.auditor)
 
     assert client.get(PAGE).status_code in {200, 403}
@@ -177,9 +181,9 @@ def test_the_board_reads_and_changes_nothing(db_session, world, client, sign_in)
 def test_rule_num_the_list_of_decisions_tells_why_numbers_are_missing(
     db_session, world, client, sign_in
 ):
-    meeting, _version = cycle.frozen(db_session, world)
+    meeting, _version = cycle.create_frozen_minutes(db_session, world)
     minutes_services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
-    cycle.attested(db_session, world, cycle.date(2016, 12, 9))
+    cycle.create_attested_minutes(db_session, world, cycle.date(2016, 12, 9))
     sign_in(client, world.director)
 
     words = client.get("/sammantraden/beslut/2016").words

@@ -23,7 +23,7 @@ Counting = Callable[..., object]
 class TestSeats:
     """Who sits where, from when to when."""
 
-    def new(self, client: HtmlClient, world: World, **values: object) -> Page:
+    def post_seat(self, client: HtmlClient, world: World, **values: object) -> Page:
         person = values.pop("person_id", None) or world.group_users[0].person_id
         form = {
             "person_id": person,
@@ -60,17 +60,17 @@ class TestSeats:
         page = client.get(f"/forbundet/organ/{world.group.id}/platser/ny")
         assert page.value("valid_to") == ""
 
-    def test_a_seat_is_added_and_told_of(
+    def test_added_seat_is_listed_on_the_bodys_page(
         self, client: HtmlClient, world: World, office: Actor
     ) -> None:
-        assert self.new(client, world, order_of_call="6").status_code == 303
+        assert self.post_seat(client, world, order_of_call="6").status_code == 303
         words = client.get(f"/forbundet/organ/{world.board.id}").words
         assert "Gun Gruppmana" in words
 
     def test_a_seat_that_ends_before_it_starts_is_refused_and_nothing_typed_is_lost(
         self, client: HtmlClient, world: World, office: Actor
     ) -> None:
-        page = self.new(client, world, valid_to="2017-02-14", appointed_by="Fullmäktige")
+        page = self.post_seat(client, world, valid_to="2017-02-14", appointed_by="Fullmäktige")
         assert page.status_code == 422
         assert page.words.count("Uppdraget slutar innan det börjar.") == 2
         assert page.value("valid_to") == "2017-02-14"
@@ -89,7 +89,7 @@ class TestSeats:
             ({"role": "chair"}, "Bo Almqvist är redan ordförande under den tiden"),
         ],
     )
-    def test_what_is_wrong_stands_beside_its_field(
+    def test_invalid_seat_shows_a_field_error(
         self,
         client: HtmlClient,
         world: World,
@@ -97,20 +97,20 @@ class TestSeats:
         values: dict[str, str],
         words: str,
     ) -> None:
-        page = self.new(client, world, **values)
+        page = self.post_seat(client, world, **values)
         assert page.status_code == 422
         assert page.words.count(words) == 2
 
     def test_nobody_sits_twice_in_the_board(
         self, client: HtmlClient, world: World, office: Actor
     ) -> None:
-        page = self.new(client, world, person_id=world.chair.person_id)
+        page = self.post_seat(client, world, person_id=world.chair.person_id)
         assert "Bo Almqvist har redan ett uppdrag här som ordförande" in page.words
 
     def test_an_unknown_person_is_refused(
         self, client: HtmlClient, world: World, office: Actor
     ) -> None:
-        assert self.new(client, world, person_id=999).status_code == 422
+        assert self.post_seat(client, world, person_id=999).status_code == 422
 
     def test_a_seat_is_changed_and_ended_and_found_among_the_former(
         self, client: HtmlClient, db_session: Session, world: World, office: Actor
@@ -125,10 +125,10 @@ class TestSeats:
         wrong = client.post(address, data=form | {"valid_to": "2015-01-01"})
         assert wrong.status_code == 422
 
-    def test_a_coming_seat_gives_nothing_yet(
+    def test_future_seat_gives_no_role_yet(
         self, client: HtmlClient, db_session: Session, world: World, office: Actor
     ) -> None:
-        self.new(client, world, valid_from="2017-03-01")
+        self.post_seat(client, world, valid_from="2017-03-01")
         assert "Kommande" in client.get(f"/forbundet/organ/{world.board.id}").words
         person = world.group_users[0].person_id
         today = queries.get_person_roles(db_session, person, date(2017, 2, 28))
@@ -148,7 +148,7 @@ class TestSeats:
         assert client.post("/forbundet/kansli/ny", data=form).status_code == 303
         assert "Bo Almqvist Revisor" in client.get("/forbundet/kansli").words
 
-    def test_the_last_one_at_the_office_cannot_be_ended(
+    def test_last_office_seat_cannot_be_ended(
         self, client: HtmlClient, db_session: Session, world: World, office: Actor
     ) -> None:
         seats = queries.list_office_seats(db_session, date(2017, 2, 15))
@@ -198,6 +198,6 @@ class TestSeats:
     def test_an_unknown_seat_is_not_found(self, client: HtmlClient, office: Actor) -> None:
         assert client.get("/forbundet/platser/999").status_code == 404
 
-    def test_what_a_person_has_been_is_found(self, db_session: Session, world: World) -> None:
+    def test_all_seats_of_a_person_are_listed(self, db_session: Session, world: World) -> None:
         [seat] = queries.list_person_seats(db_session, world.chair.person_id)
         assert seat.body_name == "Styrelsen"

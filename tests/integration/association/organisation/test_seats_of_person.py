@@ -26,13 +26,13 @@ def test_the_chair_of_a_group_that_prepares_is_no_chair_of_the_board(db_session,
     assert not is_board(actor, None)
 
 
-def test_the_chair_of_the_board_is_one_and_a_role_outside_bodies_stays(db_session):
+def test_board_chair_and_roles_outside_bodies_keep_their_roles(db_session):
     body = create_body(db_session)
     person = create_person(db_session, "Ingrid Sandahl")
     for role, body_id in ((Role.CHAIR, body.id), (Role.AUDITOR, None)):
         db_session.add(Seat(person_id=person.id, role=role, body_id=body_id, valid_from=TERM))
     db_session.flush()
 
-    found = queries.get_person_roles(db_session, person.id, now.today())
+    seats = queries.get_person_roles(db_session, person.id, now.today())
 
-    assert found == {(Role.CHAIR, body.id), (Role.AUDITOR, None)}
+    assert seats == {(Role.CHAIR, body.id), (Role.AUDITOR, None)}

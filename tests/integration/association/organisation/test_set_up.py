@@ -40,27 +40,27 @@ FEATURES = {"features": ["meetings", "applications"], "group_name": "Utvecklings
 DIRECTOR = {"given_name": "Maj", "family_name": "Lindell", "email": "maj@alvbygden.example"}
 
 
-def answer(client: HtmlClient, step: str, /, **values: Any) -> Page:
+def submit_step(client: HtmlClient, step: str, /, **values: Any) -> Page:
     return client.post(f"/kom-igang/{step}", data=values)
 
 
-def answer_everything(client: HtmlClient) -> None:
-    answer(client, "forbundet", **FACTS)
-    answer(client, "medlemmar", **MEMBERS)
-    answer(client, "styrelsen", board_name="Förbundsstyrelsen")
-    answer(client, "delar", **FEATURES)
-    answer(client, "du", **DIRECTOR)
+def submit_all_steps(client: HtmlClient) -> None:
+    submit_step(client, "forbundet", **FACTS)
+    submit_step(client, "medlemmar", **MEMBERS)
+    submit_step(client, "styrelsen", board_name="Förbundsstyrelsen")
+    submit_step(client, "delar", **FEATURES)
+    submit_step(client, "du", **DIRECTOR)
 
 
 @pytest.mark.parametrize(
     "typed", ["Älvby kommun, Norrsele kommun", "- Älvby kommun;\n2. Norrsele kommun"]
 )
-def test_members_are_told_apart_as_people_list_them(client: HtmlClient, typed: str) -> None:
-    answer(client, "forbundet", **FACTS)
-    answer(client, "medlemmar", **MEMBERS | {"municipalities": typed})
-    answer(client, "styrelsen", board_name="Förbundsstyrelsen")
-    answer(client, "delar", **FEATURES)
-    answer(client, "du", **DIRECTOR)
+def test_member_list_is_split_on_common_separators(client: HtmlClient, typed: str) -> None:
+    submit_step(client, "forbundet", **FACTS)
+    submit_step(client, "medlemmar", **MEMBERS | {"municipalities": typed})
+    submit_step(client, "styrelsen", board_name="Förbundsstyrelsen")
+    submit_step(client, "delar", **FEATURES)
+    submit_step(client, "du", **DIRECTOR)
 
     words = client.get("/kom-igang/kontrollera").words
     assert "Älvby kommun Kommun Norrsele kommun Kommun" in words
@@ -71,13 +71,15 @@ def test_an_empty_installation_asks_to_be_set_up(client: HtmlClient, page: str) 
     assert client.get(page).location == "/kom-igang"
 
 
-def test_protected_pages_end_up_there_too_but_files_and_health_do_not(client: HtmlClient) -> None:
+def test_protected_pages_redirect_to_setup_but_the_health_check_does_not(
+    client: HtmlClient,
+) -> None:
     assert client.get(client.get("/oversikt").location).location == "/kom-igang"
     assert client.get("/halsa").status_code == 200
     assert client.get("/finns-inte").status_code == 404
 
 
-def test_one_thing_per_page_and_everything_is_made_at_the_end(
+def test_setup_creates_everything_only_at_the_last_step(
     client: HtmlClient, db_session: Session, clock: Clock
 ) -> None:
     assert client.get("/kom-igang").heading == "Kom igång med Klubba"
@@ -93,13 +95,18 @@ def test_one_thing_per_page_and_everything_is_made_at_the_end(
         ("du", DIRECTOR, "kontrollera"),
     ):
         assert client.get(f"/kom-igang/{name}").status_code == 200
-        assert answer(client, name, **values).location == f"/kom-igang/{following}"
+        assert submit_step(client, name, **values).location == f"/kom-igang/{following}"
         assert queries.find_association(db_session) is None
     words = client.get("/kom-igang/kontrollera").words
-    for shown in ("222000-0000", "Norrsele kommun Kommun", "Förbundsstyrelsen", "Maj Lindell"):
-        assert shown in words
-    made = answer(client, "kontrollera", password=PASSWORD, again=PASSWORD)
-    assert made.location == "/oversikt"
+    for expected_text in (
+        "222000-0000",
+        "Norrsele kommun Kommun",
+        "Förbundsstyrelsen",
+        "Maj Lindell",
+    ):
+        assert expected_text in words
+    response = submit_step(client, "kontrollera", password=PASSWORD, again=PASSWORD)
+    assert response.location == "/oversikt"
     assert client.get("/oversikt").status_code == 200
     assert queries.get_hidden_features(db_session) == {Feature.MONEY, Feature.YEAR}
     assert queries.get_charter(db_session).appeal_court == "Umeå"
@@ -124,19 +131,19 @@ def test_one_thing_per_page_and_everything_is_made_at_the_end(
 
 
 def test_no_group_is_made_without_applications(client: HtmlClient, db_session: Session) -> None:
-    answer_everything(client)
-    assert answer(client, "delar", features=["applications"]).status_code == 422
-    answer(client, "delar", **FEATURES | {"features": ["meetings"]})
-    answer(client, "kontrollera", password=PASSWORD, again=PASSWORD)
+    submit_all_steps(client)
+    assert submit_step(client, "delar", features=["applications"]).status_code == 422
+    submit_step(client, "delar", **FEATURES | {"features": ["meetings"]})
+    submit_step(client, "kontrollera", password=PASSWORD, again=PASSWORD)
 
     assert [body.name for body in queries.list_bodies(db_session)] == ["Förbundsstyrelsen"]
 
 
 def test_what_was_typed_is_kept_between_the_steps(client: HtmlClient) -> None:
-    answer_everything(client)
+    submit_all_steps(client)
     assert client.get("/kom-igang/forbundet").value("town") == "Älvby"
     assert client.get("/kom-igang/du").value("email") == DIRECTOR["email"]
-    assert answer(client, "forbundet", **FACTS | {"town": "Sele"}).location == (
+    assert submit_step(client, "forbundet", **FACTS | {"town": "Sele"}).location == (
         "/kom-igang/kontrollera"
     )
     assert "Sele" in client.get("/kom-igang/kontrollera").words
@@ -145,8 +152,8 @@ def test_what_was_typed_is_kept_between_the_steps(client: HtmlClient) -> None:
 
 def test_no_step_can_be_skipped(client: HtmlClient) -> None:
     assert client.get("/kom-igang/kontrollera").location == "/kom-igang/forbundet"
-    answer(client, "forbundet", **FACTS)
-    assert answer(client, "kontrollera", password=PASSWORD).location == "/kom-igang/medlemmar"
+    submit_step(client, "forbundet", **FACTS)
+    assert submit_step(client, "kontrollera", password=PASSWORD).location == "/kom-igang/medlemmar"
     assert client.get("/kom-igang/annat").status_code == 404
 
 
@@ -165,15 +172,15 @@ def test_no_step_can_be_skipped(client: HtmlClient) -> None:
         ("du", DIRECTOR | {"email": "maj"}, "Skriv e-postadressen med @"),
     ],
 )
-def test_what_is_wrong_is_said_at_once_and_nothing_typed_is_lost(
+def test_invalid_step_shows_an_error_and_keeps_the_input(
     client: HtmlClient, name: str, values: dict[str, str], words: str
 ) -> None:
-    page = answer(client, name, **values)
+    page = submit_step(client, name, **values)
     assert page.status_code == 422
     assert words in page.words
-    for field, typed in values.items():
-        if typed.strip() and field != "municipalities":
-            assert page.value(field) == typed
+    for field, entered in values.items():
+        if entered.strip() and field != "municipalities":
+            assert page.value(field) == entered
 
 
 @pytest.mark.parametrize(
@@ -187,8 +194,8 @@ def test_what_is_wrong_is_said_at_once_and_nothing_typed_is_lost(
 def test_a_weak_password_makes_nothing_and_keeps_the_answers(
     client: HtmlClient, db_session: Session, password: str, again: str, words: str
 ) -> None:
-    answer_everything(client)
-    page = answer(client, "kontrollera", password=password, again=again)
+    submit_all_steps(client)
+    page = submit_step(client, "kontrollera", password=password, again=again)
     assert page.status_code == 422
     assert words in page.words
     assert "Norrsele kommun" in page.words
@@ -198,8 +205,8 @@ def test_a_weak_password_makes_nothing_and_keeps_the_answers(
 
 def test_missing_parties_are_pointed_out_but_stop_nothing(client: HtmlClient) -> None:
     """Rule F1."""
-    answer_everything(client)
-    answer(client, "medlemmar", **MEMBERS | {"regions": "", "insurance": ""})
+    submit_all_steps(client)
+    submit_step(client, "medlemmar", **MEMBERS | {"regions": "", "insurance": ""})
     page = client.get("/kom-igang/kontrollera")
     assert "Saknas ännu Försäkringskassan och en region." in page.words
 
@@ -207,11 +214,11 @@ def test_missing_parties_are_pointed_out_but_stop_nothing(client: HtmlClient) ->
 def test_a_set_up_association_is_not_set_up_again(
     client: HtmlClient, new_client: Callable[[], HtmlClient], db_session: Session
 ) -> None:
-    answer_everything(client)
+    submit_all_steps(client)
     factory.create_association(db_session)
     for page in ("", "/forbundet", "/kontrollera"):
         assert new_client().get(f"/kom-igang{page}").status_code == 404
-    assert answer(client, "kontrollera", password=PASSWORD, again=PASSWORD).status_code == 404
+    assert submit_step(client, "kontrollera", password=PASSWORD, again=PASSWORD).status_code == 404
     with pytest.raises(DomainError) as refused:
         services.set_up(
             db_session,

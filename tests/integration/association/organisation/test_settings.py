@@ -65,26 +65,30 @@ class TestSettings:
         assert db_session.scalars(select(Setting)).all() == []
         assert queries.get_charter(db_session) == Charter()
 
-    def test_what_differs_is_stored_and_going_back_removes_it(
+    def test_only_non_default_settings_are_stored(
         self, client: HtmlClient, db_session: Session, office: Actor
     ) -> None:
         form = client.get("/forbundet/installningar").form()
-        other = form | {"summons_days": "10", "decision_first": "y", "opening_items": "Ett\r\nTvå"}
-        assert client.post("/forbundet/installningar", data=other).status_code == 303
+        several_changes = form | {
+            "summons_days": "10",
+            "decision_first": "y",
+            "opening_items": "Ett\r\nTvå",
+        }
+        assert client.post("/forbundet/installningar", data=several_changes).status_code == 303
         charter = queries.get_charter(db_session)
         assert (charter.summons_days, charter.decision_first) == (10, True)
         assert charter.opening_items == "Ett\nTvå"
         page = client.get("/forbundet/installningar")
         assert "Förvalt: 7" in page.words
-        assert client.post("/forbundet/installningar", data=other).status_code == 303
-        one = form | {"summons_days": "10", "version": page.value("version")}
-        assert client.post("/forbundet/installningar", data=one).status_code == 303
+        assert client.post("/forbundet/installningar", data=several_changes).status_code == 303
+        single_change = form | {"summons_days": "10", "version": page.value("version")}
+        assert client.post("/forbundet/installningar", data=single_change).status_code == 303
         assert queries.get_charter(db_session) == Charter(summons_days=10)
         form["version"] = client.get("/forbundet/installningar").value("version")
         assert client.post("/forbundet/installningar", data=form).status_code == 303
         assert queries.get_charter(db_session) == Charter()
 
-    def test_an_older_page_says_what_it_would_undo_before_it_does(
+    def test_stale_page_warns_before_overwriting_a_setting(
         self, client: HtmlClient, db_session: Session, office: Actor
     ) -> None:
         form = client.get("/forbundet/installningar").form()
@@ -110,9 +114,7 @@ class TestSettings:
         assert queries.get_charter(db_session).case_pattern == "SF-{year}-{serial:03d}"
         assert "Förvalt: {år}/{nummer:4}" in client.get("/forbundet/installningar").words
 
-    def test_a_setting_that_nothing_could_work_with_is_refused(
-        self, client: HtmlClient, office: Actor
-    ) -> None:
+    def test_invalid_setting_is_refused(self, client: HtmlClient, office: Actor) -> None:
         form = client.get("/forbundet/installningar").form()
         page = client.post("/forbundet/installningar", data=form | {"paragraph_pattern": "§"})
         assert page.status_code == 422

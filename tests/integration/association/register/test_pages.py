@@ -33,11 +33,11 @@ def auditor(client, sign_in, world):
     return client
 
 
-def address(case: Case, rest: str = "") -> str:
+def case_url(case: Case, rest: str = "") -> str:
     return f"/diarium/{case.id}{rest}"
 
 
-def register(session, case: Case, **values) -> None:
+def register_record(session, case: Case, **values) -> None:
     facts = {
         "direction": RecordDirection.IN,
         "dated": date(2017, 2, 15),
@@ -56,12 +56,14 @@ def test_an_empty_register_says_what_to_do_first(office):
 
 
 @pytest.mark.both_databases
-def test_the_list_tells_what_happened_last_in_each_case(office, db_session, case):
-    register(db_session, case, dated=date(2017, 2, 14), content="Komplettering")
-    register(db_session, case, dated=date(2017, 2, 1), content="Ansökan, registrerad i efterhand")
+def test_list_shows_each_cases_latest_event(office, db_session, case):
+    register_record(db_session, case, dated=date(2017, 2, 14), content="Komplettering")
+    register_record(
+        db_session, case, dated=date(2017, 2, 1), content="Ansökan, registrerad i efterhand"
+    )
     services.open_case(db_session, actor=None, heading="Utan handlingar")
     named = services.open_case(db_session, actor=None, heading="Remiss, ny plan")
-    register(db_session, named, dated=date(2017, 2, 10), content="Remiss, ny plan")
+    register_record(db_session, named, dated=date(2017, 2, 10), content="Remiss, ny plan")
 
     words = office.get("/diarium").words
 
@@ -72,7 +74,7 @@ def test_the_list_tells_what_happened_last_in_each_case(office, db_session, case
 
 
 def test_the_list_shows_cases_with_their_state(office, db_session, case):
-    register(db_session, case, dated=date(2017, 2, 1))
+    register_record(db_session, case, dated=date(2017, 2, 1))
     mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))
     services.mark_case(db_session, actor=None, case_id=case.id, mark=mark)
 
@@ -83,7 +85,7 @@ def test_the_list_shows_cases_with_their_state(office, db_session, case):
 
 
 @pytest.mark.both_databases
-def test_the_list_is_narrowed_and_an_empty_answer_says_so(office, case):
+def test_list_can_be_filtered_and_shows_an_empty_state(office, case):
     assert "2017/0001" in office.get("/diarium?text=ÄLVBY").words
     assert "2017/0001" not in office.get("/diarium?state=closed").words
     assert "Inga ärenden matchar urvalet" in office.get("/diarium?state=late&year=2017").words
@@ -93,7 +95,7 @@ def test_the_list_is_narrowed_and_an_empty_answer_says_so(office, case):
 
 
 @pytest.mark.both_databases
-def test_the_tabs_share_the_cases_between_them(office, db_session, world, case):
+def test_each_tab_lists_its_own_cases(office, db_session, world, case):
     assert "Inga ärenden är avslutade" in office.get("/diarium/avslutade").words
     closed = services.open_case(db_session, actor=None, heading="Hyra av lokal")
     services.close_case(db_session, actor=None, case_id=closed.id)
@@ -104,17 +106,17 @@ def test_the_tabs_share_the_cases_between_them(office, db_session, world, case):
         )
         for state in (ApplicationState.SUBMITTED, ApplicationState.REGISTERED)
     )
-    every = [case, closed, meeting, new, registered]
+    all_cases = [case, closed, meeting, new, registered]
 
     for tab, listed in (
         ("/pagar", [case, new, registered]),
         ("/avslutade", [closed]),
         ("/sammantraden", [meeting]),
         ("/oregistrerat", [new]),
-        ("", every),
+        ("", all_cases),
     ):
         words = office.get(f"/diarium{tab}").words
-        assert [one for one in every if one.number in words] == listed, tab
+        assert [candidate for candidate in all_cases if candidate.number in words] == listed, tab
 
     page = office.get("/diarium/pagar")
     assert {"Pågående 3", "Avslutade", "Att diarieföra 1"} <= {a.text for a in page.tree.iter("a")}
@@ -136,28 +138,28 @@ def test_a_long_list_has_pages(office, db_session, case, monkeypatch):
 
 
 def test_lists_and_cases_cost_the_same_however_long_they_are(office, db_session, case, counting):
-    def cost(path: str) -> int:
-        with counting() as seen:
+    def count_statements(path: str) -> int:
+        with counting() as statements:
             office.get(path)
-        return len(seen)
+        return len(statements)
 
-    register(db_session, case)
-    few = cost("/diarium"), cost(address(case))
+    register_record(db_session, case)
+    few = count_statements("/diarium"), count_statements(case_url(case))
     for n in range(12):
-        made = services.open_case(
+        new_case = services.open_case(
             db_session,
             actor=None,
             heading=f"Ärende {n}",
-            responsible_id=office_person(db_session),
+            responsible_id=get_office_person_id(db_session),
         )
-        register(db_session, made, dated=date(2017, 2, 1))
-        register(db_session, case, content=f"Handling {n}")
+        register_record(db_session, new_case, dated=date(2017, 2, 1))
+        register_record(db_session, case, content=f"Handling {n}")
 
-    assert (cost("/diarium"), cost(address(case))) == few
+    assert (count_statements("/diarium"), count_statements(case_url(case))) == few
     assert max(few) <= 17
 
 
-def office_person(session) -> int:
+def get_office_person_id(session) -> int:
     from app.association.organisation import queries as organisation
 
     return organisation.list_office_seats(session, date(2017, 2, 15))[0].person_id
@@ -192,49 +194,52 @@ def test_a_person_who_cannot_be_responsible_is_refused(office, person):
 
 
 def test_a_case_is_edited(office, db_session, case):
-    form = office.get(address(case, "/andra")).form()
-    form |= {"heading": "Ansökan om insatsmedel", "responsible_id": str(office_person(db_session))}
+    form = office.get(case_url(case, "/andra")).form()
+    form |= {
+        "heading": "Ansökan om insatsmedel",
+        "responsible_id": str(get_office_person_id(db_session)),
+    }
 
-    answer = office.post(address(case, "/andra"), data=form, follow_redirects=True)
+    answer = office.post(case_url(case, "/andra"), data=form, follow_redirects=True)
 
     assert answer.heading == "2017/0001 Ansökan om insatsmedel"
     assert "Ansvarig: Maj Lindell" in answer.words
-    again = office.get(address(case, "/andra"))
-    assert again.value("responsible_id") == str(office_person(db_session))
-    emptied = office.post(address(case, "/andra"), data={**again.form(), "heading": ""})
+    again = office.get(case_url(case, "/andra"))
+    assert again.value("responsible_id") == str(get_office_person_id(db_session))
+    emptied = office.post(case_url(case, "/andra"), data={**again.form(), "heading": ""})
     assert emptied.status_code == 422
 
 
 def test_somebody_who_has_left_the_office_can_stay_responsible(office, db_session, case):
-    left = people.create_person(db_session, "Nils Avgått")
-    case.responsible_id = left.id
+    former_employee = people.create_person(db_session, "Nils Avgått")
+    case.responsible_id = former_employee.id
 
-    assert office.get(address(case, "/andra")).value("responsible_id") == str(left.id)
+    assert office.get(case_url(case, "/andra")).value("responsible_id") == str(former_employee.id)
 
 
 @pytest.mark.both_databases
-def test_two_who_edit_the_same_case_see_both_texts(office, db_session, case):
-    form = office.get(address(case, "/andra")).form()
-    office.post(address(case, "/andra"), data={**form, "heading": "Deras"})
+def test_concurrent_case_edits_show_both_texts(office, db_session, case):
+    form = office.get(case_url(case, "/andra")).form()
+    office.post(case_url(case, "/andra"), data={**form, "heading": "Deras"})
 
-    page = office.post(address(case, "/andra"), data={**form, "heading": "Min"})
+    page = office.post(case_url(case, "/andra"), data={**form, "heading": "Min"})
 
     assert page.status_code == 409
     assert "Deras" in page.words
     assert page.value("heading") == "Min"
-    saved = office.post(address(case, "/andra"), data=page.form(), follow_redirects=True)
+    saved = office.post(case_url(case, "/andra"), data=page.form(), follow_redirects=True)
     assert saved.heading == "2017/0001 Min"
     assert "Tidigare lydelse Ärendemening Deras" in saved.words
 
 
 def test_a_case_is_closed_and_opened_again(office, case):
-    closed = office.post(address(case, "/avsluta"), follow_redirects=True)
+    closed = office.post(case_url(case, "/avsluta"), follow_redirects=True)
     assert "Avslutat" in closed.words
     assert "Öppna ärendet igen" in closed.words
 
-    opened = office.post(address(case, "/oppna"), follow_redirects=True)
+    opened = office.post(case_url(case, "/oppna"), follow_redirects=True)
     assert "Avsluta ärendet" in opened.words
-    twice = office.post(address(case, "/oppna"))
+    twice = office.post(case_url(case, "/oppna"))
     assert twice.status_code == 422
     assert "Ladda om sidan" in twice.words
 
@@ -250,11 +255,11 @@ def record_form(**values) -> dict:
 
 
 def test_a_record_is_registered_with_its_files_and_they_are_handed_out(office, case):
-    assert office.get(address(case, "/ny-handling")).value("dated") == "2017-02-15"
+    assert office.get(case_url(case, "/ny-handling")).value("dated") == "2017-02-15"
     files = [(BytesIO(PDF), "Årets yttrande.pdf"), (BytesIO("Åsa".encode()), "not.txt")]
 
     page = office.post(
-        address(case, "/ny-handling"), data=record_form(file=files), follow_redirects=True
+        case_url(case, "/ny-handling"), data=record_form(file=files), follow_redirects=True
     )
 
     for words in ("registrerad som 2017/0001-1", "Yttrande över ansökan", "Från: Norrsele kommun"):
@@ -264,13 +269,13 @@ def test_a_record_is_registered_with_its_files_and_they_are_handed_out(office, c
     assert [answer.data for answer in answers] == [PDF, "Åsa".encode()]
     assert "%C3%85rets%20yttrande.pdf" in answers[0].headers["Content-Disposition"]
     assert answers[1].headers["Content-Type"] == "text/plain"
-    other = address(case, "/handling/2/fil/") + links[0].rpartition("/")[2]
+    other = case_url(case, "/handling/2/fil/") + links[0].rpartition("/")[2]
     assert office.get(other).status_code == 404
 
 
 def test_a_record_needs_no_file(office, case):
     page = office.post(
-        address(case, "/ny-handling"),
+        case_url(case, "/ny-handling"),
         data=record_form(file=(BytesIO(), ""), direction="internal", counterpart=""),
         follow_redirects=True,
     )
@@ -290,7 +295,7 @@ def test_a_record_needs_no_file(office, case):
     ],
 )
 def test_a_record_that_cannot_be_registered_keeps_what_was_typed(office, case, values, words):
-    page = office.post(address(case, "/ny-handling"), data=record_form(**values))
+    page = office.post(case_url(case, "/ny-handling"), data=record_form(**values))
 
     assert page.status_code == 422
     assert words in page.words
@@ -301,7 +306,7 @@ def test_a_record_that_cannot_be_registered_keeps_what_was_typed(office, case, v
 def test_one_empty_file_is_refused_and_nothing_is_kept(office, db_session, case):
     files = [(BytesIO(PDF), "bra.pdf"), (BytesIO(b""), "brev.docx")]
 
-    page = office.post(address(case, "/ny-handling"), data=record_form(file=files))
+    page = office.post(case_url(case, "/ny-handling"), data=record_form(file=files))
 
     assert page.status_code == 422
     assert "brev.docx är tom" in page.words
@@ -309,20 +314,20 @@ def test_one_empty_file_is_refused_and_nothing_is_kept(office, db_session, case)
     assert queries.list_records(db_session, case.id) == []
 
 
-def test_a_received_message_is_kept_as_it_came(office, case):
+def test_uploaded_msg_file_is_stored_unchanged(office, case):
     data = record_form(file=[(BytesIO(OLE), "Svar från kommunen.msg")])
-    page = office.post(address(case, "/ny-handling"), data=data, follow_redirects=True)
+    page = office.post(case_url(case, "/ny-handling"), data=data, follow_redirects=True)
     (link,) = [a.get("href") for a in page.tree.iter("a") if ".msg" in "".join(a.itertext())]
 
-    kept = office.get(link)
+    download = office.get(link)
 
-    assert kept.data == OLE
-    assert kept.headers["Content-Disposition"].startswith("attachment")
+    assert download.data == OLE
+    assert download.headers["Content-Disposition"].startswith("attachment")
 
 
 def test_rule_o3_a_case_and_a_record_are_marked_and_the_mark_is_taken_off(office, db_session, case):
-    register(db_session, case)
-    for path in (address(case, "/sekretess"), address(case, "/handling/1/sekretess")):
+    register_record(db_session, case)
+    for path in (case_url(case, "/sekretess"), case_url(case, "/handling/1/sekretess")):
         form = office.get(path).form()
         assert form["authority"] == "Samordningsförbundet Älvbygden"
         assert form["marked_on"] == "2017-02-15"
@@ -345,7 +350,7 @@ def test_rule_o3_a_case_and_a_record_are_marked_and_the_mark_is_taken_off(office
     ],
 )
 def test_rule_o3_half_a_mark_is_refused(office, case, values, words):
-    path = address(case, "/sekretess")
+    path = case_url(case, "/sekretess")
     form = {**office.get(path).form(), "provision": "26 kap. 1 § OSL"}
 
     page = office.post(path, data={**form, **values})
@@ -355,10 +360,10 @@ def test_rule_o3_half_a_mark_is_refused(office, case, values, words):
 
 
 def test_rule_o1_a_late_record_says_how_late(office, db_session, case):
-    register(db_session, case, dated=date(2017, 2, 13))
-    register(db_session, case, dated=date(2017, 2, 6))
+    register_record(db_session, case, dated=date(2017, 2, 13))
+    register_record(db_session, case, dated=date(2017, 2, 6))
 
-    words = office.get(address(case)).words
+    words = office.get(case_url(case)).words
 
     assert "1 arbetsdag för sent" in words
     assert "6 arbetsdagar för sent" in words
@@ -373,7 +378,7 @@ def test_rule_o4_the_log_can_be_exported(auditor, case):
 
 
 def test_rule_o5_the_register_is_not_for_the_public(client, case):
-    paths = ("/diarium", address(case), "/diarium/logg-2017.csv")
+    paths = ("/diarium", case_url(case), "/diarium/logg-2017.csv")
 
     assert {client.get(path).status_code for path in paths} == {303}
 
@@ -386,13 +391,13 @@ def test_the_register_is_for_the_office_and_the_auditors(client, sign_in, case, 
 
 
 def test_an_auditor_reads_but_does_not_write(auditor, db_session, case):
-    register(db_session, case)
+    register_record(db_session, case)
 
-    assert "Registrera en handling" not in auditor.get(address(case)).words
+    assert "Registrera en handling" not in auditor.get(case_url(case)).words
     assert "Skapa ärende" not in auditor.get("/diarium").words
-    for path in ("/diarium/nytt", address(case, "/andra"), address(case, "/ny-handling")):
+    for path in ("/diarium/nytt", case_url(case, "/andra"), case_url(case, "/ny-handling")):
         assert auditor.get(path).status_code == 403
-    assert auditor.post(address(case, "/avsluta")).status_code == 403
+    assert auditor.post(case_url(case, "/avsluta")).status_code == 403
 
 
 @pytest.mark.parametrize("number", ["0", "999", "99999999999999999999", "abc", "-1"])
@@ -402,7 +407,7 @@ def test_a_case_that_does_not_exist_is_not_found(office, case, number):
 
 @pytest.mark.both_databases
 @pytest.mark.parametrize(
-    ("text", "found"),
+    ("text", "is_found"),
     [
         ("e-tjänst", True),
         ("E\u2011TJÄNST", True),
@@ -413,10 +418,10 @@ def test_a_case_that_does_not_exist_is_not_found(office, case, number):
         ("480+000", False),
     ],
 )
-def test_a_search_finds_what_is_read_however_it_was_typed(db_session, office, text, found):
+def test_search_ignores_case_and_special_hyphens_and_spaces(db_session, office, text, is_found):
     heading = "En E\u2011tjänst för 480\u202f000 kr"
     services.open_case(db_session, actor=None, heading=heading)
 
     page = office.get("/diarium", query_string={"text": text})
 
-    assert ("tjänst för" in " ".join(page.words.split())) is found
+    assert ("tjänst för" in " ".join(page.words.split())) is is_found

@@ -13,7 +13,7 @@ from app.kernel.core.errors import NotFound
 
 
 @pytest.fixture
-def three(db_session, clock):
+def three_cases(db_session, clock):
     """Three cases, the middle one closed, the last one with a record."""
 
     def make(heading: str, counterpart: str, day: date):
@@ -37,7 +37,7 @@ def three(db_session, clock):
     return old, closed, new
 
 
-def found(session, **values) -> list[str]:
+def list_headings(session, **values) -> list[str]:
     return [row.heading for row in queries.list_cases(session, CaseFilter(**values))]
 
 
@@ -73,11 +73,13 @@ OLD, CLOSED, NEW = "Årsredovisning 2015", "Ansökan [ESF] 100 %", "Sammanträde
         ({"text": "arsredo"}, []),
     ],
 )
-def test_cases_are_found(db_session, three, values, expected):
-    assert found(db_session, **values) == expected
+def test_cases_are_found(db_session, three_cases, values, expected):
+    assert list_headings(db_session, **values) == expected
 
 
-def test_a_list_row_tells_how_many_records_there_are_and_how_many_came_late(db_session, three):
+def test_a_list_row_tells_how_many_records_there_are_and_how_many_came_late(
+    db_session, three_cases
+):
     rows = queries.list_cases(db_session, CaseFilter())
 
     assert [(row.records, row.late) for row in rows] == [(1, 1), (0, 0), (0, 0)]
@@ -101,7 +103,7 @@ def test_cases_come_a_page_at_a_time(db_session, clock, monkeypatch):
     ]
 
 
-def test_the_years_go_from_the_newest_to_the_oldest(db_session, three):
+def test_the_years_go_from_the_newest_to_the_oldest(db_session, three_cases):
     assert queries.list_case_years(db_session) == (2017, 2016)
 
 
@@ -109,14 +111,14 @@ def test_an_empty_register_has_no_years(db_session):
     assert queries.list_case_years(db_session) == ()
 
 
-def test_a_case_is_found_by_its_number(db_session, three):
+def test_a_case_is_found_by_its_number(db_session, three_cases):
     assert queries.get_case_by_number(db_session, "2016/0001").heading == OLD
     with pytest.raises(NotFound):
         queries.get_case_by_number(db_session, "2016/0002")
 
 
-def test_what_is_not_there_is_not_found(db_session, three):
+def test_unknown_case_or_record_raises_not_found(db_session, three_cases):
     with pytest.raises(NotFound):
         queries.get_case(db_session, 999)
     with pytest.raises(NotFound):
-        queries.get_record(db_session, case_id=three[0].id, serial=1)
+        queries.get_record(db_session, case_id=three_cases[0].id, serial=1)

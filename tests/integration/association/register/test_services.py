@@ -36,19 +36,19 @@ def case(db_session, actor) -> Case:
     return services.open_case(db_session, actor=actor, heading="Ansökan om medfinansiering")
 
 
-def register(session, actor, case: Case, **values) -> Record:
+def register_record(session, actor, case: Case, **values) -> Record:
     facts = {
         "direction": RecordDirection.IN,
         "dated": date(2017, 2, 15),
         "counterpart": "Norrsele kommun",
         "content": "Yttrande",
     }
-    made = services.register_record(session, actor=actor, case_id=case.id, **{**facts, **values})
+    record = services.register_record(session, actor=actor, case_id=case.id, **{**facts, **values})
     session.flush()
-    return made
+    return record
 
 
-def sentences(session, case: Case) -> list[str]:
+def list_log_messages(session, case: Case) -> list[str]:
     return [entry.sentence for entry in audit_log.list_entries(session, case)]
 
 
@@ -84,7 +84,7 @@ def test_rule_o9_a_pattern_without_the_year_is_refused_among_the_settings(db_ses
 
 
 @pytest.mark.both_databases
-def test_rule_o9_two_who_open_cases_at_once_never_get_the_same_number(app, db_session, clock):
+def test_rule_o9_concurrently_opened_cases_get_distinct_numbers(app, db_session, clock):
     db_session.commit()
 
     def open_ten() -> None:
@@ -99,11 +99,11 @@ def test_rule_o9_two_who_open_cases_at_once_never_get_the_same_number(app, db_se
     for thread in threads:
         thread.join()
 
-    numbers = [found.number for found in list(queries.list_unvoided_cases(db_session))]
+    numbers = [opened_case.number for opened_case in list(queries.list_unvoided_cases(db_session))]
     assert sorted(numbers) == [f"2017/{n:04d}" for n in range(1, 41)]
 
 
-def test_a_number_that_came_from_another_register_is_passed_over(db_session, actor):
+def test_imported_case_number_is_skipped(db_session, actor):
     services.adopt_case(
         db_session, actor=actor, number="2017/0007", heading="Äldre", opened_on=date(2017, 1, 2)
     )
@@ -134,12 +134,12 @@ def test_a_case_is_found_by_the_number_that_it_got_before_the_pattern_was_change
     db_session.add(Setting(name="case_pattern", value=pattern, changed_at=kernel_clock.now()))
     newer = services.open_case(db_session, actor=actor, heading="Ny")
 
-    found = [
-        queries.resolve_search_text(db_session, typed)
-        for typed in ("Dnr 2017/1", "2017/2", newer.number)
+    numbers = [
+        queries.resolve_search_text(db_session, search_text)
+        for search_text in ("Dnr 2017/1", "2017/2", newer.number)
     ]
 
-    assert found == [older.number, newer.number, newer.number]
+    assert numbers == [older.number, newer.number, newer.number]
 
 
 def test_a_case_needs_a_heading_and_a_real_person(db_session, actor, case):
@@ -183,11 +183,11 @@ def test_saving_the_same_again_changes_nothing(db_session, actor, case):
             responsible_id=actor.person_id,
         )
 
-    assert len(sentences(db_session, case)) == 2
+    assert len(list_log_messages(db_session, case)) == 2
 
 
 @pytest.mark.both_databases
-def test_two_who_edit_the_same_case_are_both_told(db_session, actor, case):
+def test_concurrent_case_edit_raises_a_conflict(db_session, actor, case):
     version = case.version_id
 
     def edit(heading: str) -> None:
@@ -207,23 +207,23 @@ def test_a_case_is_closed_and_opened_again(db_session, actor, case):
     services.close_case(db_session, actor=actor, case_id=case.id)
     assert case.state is CaseState.CLOSED
     assert queries.list_cases(db_session, queries.CaseFilter(state=CaseState.OPEN)) == []
-    register(db_session, actor, case)
+    register_record(db_session, actor, case)
     with pytest.raises(DomainError):
         services.close_case(db_session, actor=actor, case_id=case.id)
 
     services.reopen_case(db_session, actor=actor, case_id=case.id)
 
     assert case.state is CaseState.OPEN
-    assert sentences(db_session, case)[0] == "öppnade ärendet igen"
+    assert list_log_messages(db_session, case)[0] == "öppnade ärendet igen"
 
 
 def test_records_are_numbered_within_their_case(db_session, actor, case):
     other = services.open_case(db_session, actor=actor, heading="Ett annat")
 
-    serials = [register(db_session, actor, c).serial for c in (case, case, other, case)]
+    serials = [register_record(db_session, actor, c).serial for c in (case, case, other, case)]
 
     assert serials == [1, 2, 1, 3]
-    assert sentences(db_session, case)[0] == f"registrerade handlingen {case.number}-3"
+    assert list_log_messages(db_session, case)[0] == f"registrerade handlingen {case.number}-3"
 
 
 @pytest.mark.both_databases
@@ -231,7 +231,7 @@ def test_rule_o2_a_record_without_its_facts_is_refused_by_service_and_database(
     db_session, actor, case
 ):
     with pytest.raises(DomainError):
-        register(db_session, actor, case, counterpart="")
+        register_record(db_session, actor, case, counterpart="")
     db_session.commit()
     facts = {"serial": 1, "dated": date(2017, 2, 15), "registered_by": "", "content": "x"}
     db_session.add(
@@ -250,10 +250,10 @@ def test_rule_o2_a_record_without_its_facts_is_refused_by_service_and_database(
 
 def test_a_record_of_a_case_that_does_not_exist_is_refused(db_session, actor):
     with pytest.raises(NotFound):
-        register(db_session, actor, Case(id=999))
+        register_record(db_session, actor, Case(id=999))
 
 
-def stored(session, actor, name: str = "a.pdf") -> int:
+def store_file(session, actor, name: str = "a.pdf") -> int:
     from app.documents.files import services as files
 
     values = {"kind": "handling", "title": name, "filename": name, "media_type": "application/pdf"}
@@ -263,42 +263,46 @@ def stored(session, actor, name: str = "a.pdf") -> int:
 
 
 def test_a_record_keeps_its_files_once_and_in_order(db_session, actor, case):
-    first, second = stored(db_session, actor), stored(db_session, actor, "b.pdf")
+    first, second = store_file(db_session, actor), store_file(db_session, actor, "b.pdf")
 
-    register(db_session, actor, case, file_version_ids=[second, first, second])
+    register_record(db_session, actor, case, file_version_ids=[second, first, second])
 
     [row] = queries.list_records(db_session, case.id)
     assert [file.filename for file in row.files] == ["b.pdf", "a.pdf"]
 
 
 def test_a_file_is_found_only_through_its_own_record(db_session, actor, case):
-    file_id = stored(db_session, actor)
-    register(db_session, actor, case, file_version_ids=[file_id])
-    register(db_session, actor, case)
+    file_id = store_file(db_session, actor)
+    register_record(db_session, actor, case, file_version_ids=[file_id])
+    register_record(db_session, actor, case)
 
-    found = queries.get_record_file(db_session, case_id=case.id, serial=1, file_version_id=file_id)
-    assert found.filename == "a.pdf"
-    for serial, wanted in ((2, file_id), (1, file_id + 1), (3, file_id)):
+    record_file = queries.get_record_file(
+        db_session, case_id=case.id, serial=1, file_version_id=file_id
+    )
+    assert record_file.filename == "a.pdf"
+    for serial, version_id in ((2, file_id), (1, file_id + 1), (3, file_id)):
         with pytest.raises(NotFound):
             queries.get_record_file(
-                db_session, case_id=case.id, serial=serial, file_version_id=wanted
+                db_session, case_id=case.id, serial=serial, file_version_id=version_id
             )
 
 
 @pytest.mark.both_databases
 def test_rule_o1_a_record_registered_too_late_is_marked(db_session, actor, case, clock):
-    register(db_session, actor, case, dated=date(2017, 2, 14))
-    register(db_session, actor, case, dated=date(2017, 2, 10))
-    register(db_session, actor, case, dated=date(2017, 1, 2), direction=RecordDirection.INTERNAL)
+    register_record(db_session, actor, case, dated=date(2017, 2, 14))
+    register_record(db_session, actor, case, dated=date(2017, 2, 10))
+    register_record(
+        db_session, actor, case, dated=date(2017, 1, 2), direction=RecordDirection.INTERNAL
+    )
     clock.stop("2017-02-16T00:30")
-    register(db_session, actor, case, dated=date(2017, 2, 14))
+    register_record(db_session, actor, case, dated=date(2017, 2, 14))
 
     assert [row.days_late for row in queries.list_records(db_session, case.id)] == [0, 2, 0, 1]
     assert [row.late for row in queries.list_cases(db_session, queries.CaseFilter())] == [2]
 
 
 def test_rule_o3_marks_are_put_on_and_taken_off_and_the_log_keeps_both(db_session, actor, case):
-    register(db_session, actor, case)
+    register_record(db_session, actor, case)
 
     services.mark_case(db_session, actor=actor, case_id=case.id, mark=MARK)
     services.mark_case(db_session, actor=actor, case_id=case.id, serial=1, mark=MARK)
@@ -316,7 +320,7 @@ def test_rule_o3_marks_are_put_on_and_taken_off_and_the_log_keeps_both(db_sessio
 
     assert case.confidentiality_marked_on is None
     number = case.number
-    assert sentences(db_session, case)[:4] == [
+    assert list_log_messages(db_session, case)[:4] == [
         f"tog bort sekretessmarkeringen på handlingen {number}-1",
         f"tog bort sekretessmarkeringen på ärendet {number}",
         f"satte sekretessmarkering på handlingen {number}-1",
@@ -353,7 +357,7 @@ def test_rule_o3_half_a_mark_is_refused_by_service_and_database(db_session, acto
     ],
 )
 def test_rule_o7_nothing_is_deleted_and_no_number_is_changed(db_session, actor, case, statement):
-    register(db_session, actor, case, file_version_ids=[stored(db_session, actor)])
+    register_record(db_session, actor, case, file_version_ids=[store_file(db_session, actor)])
     db_session.commit()
 
     with pytest.raises(DBAPIError, match="append-only"):
@@ -363,8 +367,8 @@ def test_rule_o7_nothing_is_deleted_and_no_number_is_changed(db_session, actor, 
 
 @pytest.mark.both_databases
 def test_rule_o4_the_years_log_holds_what_was_done_in_order(db_session, actor, case, clock):
-    register(db_session, actor, case)
-    stored(db_session, actor)
+    register_record(db_session, actor, case)
+    store_file(db_session, actor)
     clock.stop("2018-01-01T00:30")
     services.close_case(db_session, actor=actor, case_id=case.id)
 
@@ -384,7 +388,7 @@ def test_a_decision_is_registered_in_its_case(db_session, actor, case):
         meeting_on=date(2016, 11, 18),
         body_name="Styrelsen",
         paragraph_label="§ 62",
-        file_version_id=stored(db_session, actor),
+        file_version_id=store_file(db_session, actor),
     )
 
     [row] = queries.list_records(db_session, case.id)

@@ -43,7 +43,7 @@ def summon(desk, meeting, after_version=0):
     )
 
 
-def to_registrars(outbox):
+def list_registrar_emails(outbox):
     return [mail for mail in outbox() if mail.subject_type == "meeting_announcement"]
 
 
@@ -59,7 +59,7 @@ def test_rule_f19_the_summons_announces_the_meeting_and_opens_the_proposal(
 
     assert summons.data["tid"]["detaljer"].startswith("Sammanträdet är offentligt")
     assert "Sammanträdet är offentligt" in outbox()[0].body
-    mails = to_registrars(outbox)
+    mails = list_registrar_emails(outbox)
     assert [mail.recipient for mail in mails] == [board.registrar_email for board in boards]
     assert public_address + PROPOSAL in mails[0].body
     assert PROPOSAL in anyone.get("/anslagstavla").text
@@ -91,7 +91,7 @@ def test_the_days_are_recorded_and_a_new_place_or_a_cancellation_is_passed_on(
         return [rows[board_id].posted_on for board_id in sorted(rows)]
 
     assert days() == [date(2017, 2, 14), date(2017, 2, 15), None]  # the last is in the future
-    assert len(to_registrars(outbox)) == 4
+    assert len(list_registrar_emails(outbox)) == 4
 
     values = {"held_on": meeting.held_on, "starts_at": time(9), "ends_at": time(12)}
     office = {"actor": desk.actor, "meeting": meeting}
@@ -100,11 +100,11 @@ def test_the_days_are_recorded_and_a_new_place_or_a_cancellation_is_passed_on(
     )
     summon(desk, meeting, after_version=1)
     assert days() == [None] * 3
-    assert ["Folkets hus" in mail.body for mail in to_registrars(outbox)[4:]] == [True] * 3
+    assert ["Folkets hus" in mail.body for mail in list_registrar_emails(outbox)[4:]] == [True] * 3
 
     summoning.cancel_meeting(desk.session, reason="Snöoväder", **office)
     assert days() == []
-    assert [mail.heading[:6] for mail in to_registrars(outbox)[7:]] == ["Ta ned"] * 3
+    assert [mail.heading[:6] for mail in list_registrar_emails(outbox)[7:]] == ["Ta ned"] * 3
     assert new_client().get(PROPOSAL).status_code == 404
 
 
@@ -112,16 +112,16 @@ def test_an_announcement_waits_for_a_missing_address(desk, meeting, boards, outb
     boards[0].registrar_email = ""
     summon(desk, meeting)
 
-    assert len(to_registrars(outbox)) == 2
+    assert len(list_registrar_emails(outbox)) == 2
     with pytest.raises(DomainError, match="no_registrar"):
         services.send_to_registrar(desk.session, actor=None, meeting=meeting, board_id=boards[0].id)
 
 
 def test_a_meeting_without_the_budget_is_not_public(db_session, world, outbox, client):
     board, *_ = create_member_boards(db_session, world)
-    meeting = cycle.summoned(db_session, world, date(2017, 2, 24))
+    meeting = cycle.create_summoned_meeting(db_session, world, date(2017, 2, 24))
 
-    assert to_registrars(outbox) == []
+    assert list_registrar_emails(outbox) == []
     assert client.get(PROPOSAL).status_code == 404
     with pytest.raises(DomainError, match="not_announced"):
         services.send_to_registrar(db_session, actor=None, meeting=meeting, board_id=board.id)
@@ -130,12 +130,12 @@ def test_a_meeting_without_the_budget_is_not_public(db_session, world, outbox, c
 def test_a_summons_sent_outside_klubba_opens_the_proposal_and_mails_nobody(
     desk, meeting, boards, outbox, new_client
 ):
-    own = {"actor": desk.actor, "meeting": meeting}
+    arguments = {"actor": desk.actor, "meeting": meeting}
     outside = OutsideSending(date(2017, 2, 10), OutsideMethod.EMAIL)
-    record_outside_summons(desk.session, outside=outside, after_version=0, **own)
+    record_outside_summons(desk.session, outside=outside, after_version=0, **arguments)
 
     assert new_client().get(PROPOSAL).status_code == 200
     assert len(queries.map_announcements_by_board(desk.session, meeting.id)) == len(boards)
-    summoning.cancel_meeting(desk.session, reason="Snöstorm", **own)
+    summoning.cancel_meeting(desk.session, reason="Snöstorm", **arguments)
     assert new_client().get(PROPOSAL).status_code == 404
     assert not outbox()

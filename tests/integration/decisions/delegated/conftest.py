@@ -14,7 +14,7 @@ from app.decisions.delegated.domain import DecisionKind
 def decide(db_session, world, director):
     """``decide(heading="…")`` registers a decision of the director's."""
 
-    def do(**values):
+    def register(**values):
         defaults = {
             "kind": DecisionKind.DELEGATED,
             "decided_on": date(2017, 2, 3),
@@ -25,4 +25,4 @@ def decide(db_session, world, director):
         }
         return services.register_decision(db_session, actor=director, **(defaults | values))
 
-    return do
+    return register

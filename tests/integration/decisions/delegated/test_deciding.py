@@ -26,7 +26,7 @@ from tests.factories import meetings as make
 URGENT = {"kind": DecisionKind.URGENT, "urgency": "Kursen börjar i morgon.", "ground": "Punkt 1.1"}
 
 
-def waiting(db_session, world):
+def list_waiting_headings(db_session, world):
     rows = agenda_queries.list_waiting_matters(
         db_session, body_id=world.board.id, day=date(2017, 2, 24)
     )
@@ -52,17 +52,17 @@ def test_rule_f17_k16_each_kind_and_year_is_numbered_by_itself(world, decide):
 
 
 def test_a_decision_is_registered_in_its_case_with_its_document(db_session, decide):
-    made = decide(background="Tre lokaler har jämförts.")
+    decision = decide(background="Tre lokaler har jämförts.")
 
-    (record,) = register.list_records(db_session, made.case_id)
+    (record,) = register.list_records(db_session, decision.case_id)
     assert record.content == "Delegationsbeslut 1/2017, Hyra av lokal"
     assert [file.filename for file in record.files] == ["Delegationsbeslut 1-2017.docx"]
-    assert made.case.heading == "Hyra av lokal"
-    assert made.file_version.data["beslutsfattare"].startswith("Maj Lindell")
-    assert [one.id for one in queries.list_for_case(db_session, made.case_id)] == [made.id]
+    assert decision.case.heading == "Hyra av lokal"
+    assert decision.file_version.data["beslutsfattare"].startswith("Maj Lindell")
+    assert [row.id for row in queries.list_for_case(db_session, decision.case_id)] == [decision.id]
 
 
-def test_a_decision_in_a_case_that_there_is_opens_no_new_one(decide):
+def test_decision_in_an_existing_case_opens_no_new_case(decide):
     first = decide()
 
     assert decide(case_id=first.case_id, heading="Längre hyrestid").case_id == first.case_id
@@ -71,29 +71,29 @@ def test_a_decision_in_a_case_that_there_is_opens_no_new_one(decide):
 def test_rule_f17_k16_a_decision_waits_for_the_next_agenda_by_itself(db_session, world, decide):
     decide()
 
-    assert waiting(db_session, world) == ["Delegationsbeslut 1/2017, Hyra av lokal"]
-    assert [one.label for one in queries.list_unreported(db_session)] == [
+    assert list_waiting_headings(db_session, world) == ["Delegationsbeslut 1/2017, Hyra av lokal"]
+    assert [decision.label for decision in queries.list_unreported(db_session)] == [
         "Delegationsbeslut 1/2017"
     ]
 
 
-def test_an_urgent_decision_is_the_boards_own_peoples(world, decide):
-    made = decide(**URGENT, decided_by_id=world.chair.person_id)
-    assert made.decided_by.endswith(", ordförande")
-    assert made.ground == "Punkt 1.1"
-    assert made.file_version.data["beslut_inledning"] == "Ordföranden beslutar"
+def test_urgent_decision_requires_a_board_member(world, decide):
+    decision = decide(**URGENT, decided_by_id=world.chair.person_id)
+    assert decision.decided_by.endswith(", ordförande")
+    assert decision.ground == "Punkt 1.1"
+    assert decision.file_version.data["beslut_inledning"] == "Ordföranden beslutar"
 
     with pytest.raises(DomainError, match=r"delegation\.not_on_board"):
         decide(**URGENT)
 
 
 def test_another_member_than_a_chair_needs_a_ground_and_is_named(world, decide):
-    by = {**URGENT, "decided_by_id": world.board_users[2].person_id}
+    values = {**URGENT, "decided_by_id": world.board_users[2].person_id}
     with pytest.raises(DomainError, match=r"delegation\.no_ground"):
-        decide(**by | {"ground": ""})
+        decide(**values | {"ground": ""})
 
-    made = decide(**by | {"ground": "Styrelsen 2017-01-10, § 4"})
-    assert made.file_version.data["beslut_inledning"] == f"{made.decided_by}, beslutar"
+    decision = decide(**values | {"ground": "Styrelsen 2017-01-10, § 4"})
+    assert decision.file_version.data["beslut_inledning"] == f"{decision.decided_by}, beslutar"
 
 
 def test_the_same_decision_is_registered_once(decide):
@@ -109,11 +109,11 @@ def test_somebody_without_a_seat_decides_under_the_name_alone(db_session, decide
 
 
 def test_a_registered_decision_is_never_changed(db_session, decide):
-    made = decide()
+    decision = decide()
 
     for statement in (
-        f"UPDATE delegated_decision SET heading = 'Annat' WHERE id = {made.id}",
-        f"DELETE FROM delegated_decision WHERE id = {made.id}",
+        f"UPDATE delegated_decision SET heading = 'Annat' WHERE id = {decision.id}",
+        f"DELETE FROM delegated_decision WHERE id = {decision.id}",
     ):
         with pytest.raises(DatabaseError), db_session.begin_nested():
             db_session.execute(text(statement))
@@ -129,10 +129,16 @@ def take_up(db_session, director, meeting, decision):
 def test_rule_f17_k16_a_decision_is_unreported_until_its_paragraph_is_attested(
     db_session, world, director, decide
 ):
-    first, second, left = decide(), decide(heading="Avtal om städning"), decide(heading="Inköp")
+    first, second, unscheduled = (
+        decide(),
+        decide(heading="Avtal om städning"),
+        decide(heading="Inköp"),
+    )
     meeting = make.create_meeting(db_session, world)
-    one, other = (take_up(db_session, director, meeting, made) for made in (first, second))
-    assert one.id == other.id
+    first_item, second_item = (
+        take_up(db_session, director, meeting, decision) for decision in (first, second)
+    )
+    assert first_item.id == second_item.id
     agenda_services.enqueue_matter(
         db_session,
         actor=director,
@@ -147,27 +153,29 @@ def test_rule_f17_k16_a_decision_is_unreported_until_its_paragraph_is_attested(
     waiting_services.take_up_matter(
         db_session, actor=director, meeting=meeting, waiting_id=wished.id
     )
-    board.opened(db_session, world, meeting)
+    board.summon_and_open(db_session, world, meeting)
     assert len(queries.list_unreported(db_session)) == 3
 
-    board.attested(db_session, world, meeting)
+    board.close_and_attest(db_session, world, meeting)
 
-    assert [made.label for made in queries.list_unreported(db_session)] == [left.label]
+    assert [decision.label for decision in queries.list_unreported(db_session)] == [
+        unscheduled.label
+    ]
     assert (first.notified_in or "").startswith("§ ")
     assert first.notified_in == second.notified_in
     assert first.notified_on == meeting.held_on
 
 
 @pytest.mark.parametrize("outcome", [Outcome.WITHDRAWN, Outcome.TABLED, None])
-def test_what_the_meeting_did_not_treat_waits_again(db_session, world, director, decide, outcome):
-    made = decide()
+def test_untreated_decision_is_queued_again(db_session, world, director, decide, outcome):
+    decision = decide()
     meeting = make.create_meeting(db_session, world)
-    item = take_up(db_session, director, meeting, made)
-    board.opened(db_session, world, meeting)
+    item = take_up(db_session, director, meeting, decision)
+    board.summon_and_open(db_session, world, meeting)
     paragraph = next(
-        one
-        for one in db_session.query(Paragraph).filter_by(meeting_id=meeting.id)
-        if one.agenda_item_id == item.id
+        row
+        for row in db_session.query(Paragraph).filter_by(meeting_id=meeting.id)
+        if row.agenda_item_id == item.id
     )
     if outcome:
         set_outcome(
@@ -176,15 +184,15 @@ def test_what_the_meeting_did_not_treat_waits_again(db_session, world, director,
     else:
         paragraph.agenda_item_id = None
 
-    board.attested(db_session, world, meeting)
+    board.close_and_attest(db_session, world, meeting)
 
-    assert [one.label for one in queries.list_unreported(db_session)] == [made.label]
-    assert waiting(db_session, world) == [f"{made.label}, {made.heading}"]
+    assert [row.label for row in queries.list_unreported(db_session)] == [decision.label]
+    assert list_waiting_headings(db_session, world) == [f"{decision.label}, {decision.heading}"]
 
 
 @pytest.mark.parametrize("outcome", [Outcome.NONE, Outcome.TABLED])
 def test_a_committees_minutes_are_notified_once_or_wait_again(db_session, world, director, outcome):
-    told = agenda_services.enqueue_matter(
+    matter = agenda_services.enqueue_matter(
         db_session,
         actor=director,
         body_id=world.board.id,
@@ -195,34 +203,39 @@ def test_a_committees_minutes_are_notified_once_or_wait_again(db_session, world,
     )
     meeting = make.create_meeting(db_session, world)
     item = waiting_services.take_up_matter(
-        db_session, actor=director, meeting=meeting, waiting_id=told.id
+        db_session, actor=director, meeting=meeting, waiting_id=matter.id
     )
-    board.opened(db_session, world, meeting)
+    board.summon_and_open(db_session, world, meeting)
     (paragraph,) = db_session.query(Paragraph).filter_by(agenda_item_id=item.id)
     set_outcome(
         db_session, actor=director, meeting=meeting, paragraph_id=paragraph.id, outcome=outcome
     )
 
-    board.attested(db_session, world, meeting)
+    board.close_and_attest(db_session, world, meeting)
 
-    assert waiting(db_session, world) == ([told.heading] if outcome is Outcome.TABLED else [])
+    assert list_waiting_headings(db_session, world) == (
+        [matter.heading] if outcome is Outcome.TABLED else []
+    )
 
 
 def test_every_decision_of_a_paragraph_waits_again_when_a_part_is_referred_back(
     db_session, world, director, decide
 ):
-    made, other = decide(), decide(heading="Avtal om städning")
+    decision, other = decide(), decide(heading="Avtal om städning")
     meeting = make.create_meeting(db_session, world)
-    item = take_up(db_session, director, meeting, made)
+    item = take_up(db_session, director, meeting, decision)
     take_up(db_session, director, meeting, other)
-    board.opened(db_session, world, meeting)
+    board.summon_and_open(db_session, world, meeting)
     (paragraph,) = db_session.query(Paragraph).filter_by(agenda_item_id=item.id)
-    where = {"actor": director, "meeting": meeting, "paragraph_id": paragraph.id}
-    key = add_clause(db_session, clause=f"lägga {other.label} till handlingarna", **where)
+    arguments = {"actor": director, "meeting": meeting, "paragraph_id": paragraph.id}
+    key = add_clause(db_session, clause=f"lägga {other.label} till handlingarna", **arguments)
     referral = {"outcome": Outcome.REFERRED_BACK, "reason": "för komplettering", "part": [key]}
-    set_outcome(db_session, **referral, **where)
+    set_outcome(db_session, **referral, **arguments)
 
-    board.attested(db_session, world, meeting)
+    board.close_and_attest(db_session, world, meeting)
 
-    assert [one.label for one in queries.list_unreported(db_session)] == [made.label, other.label]
-    assert len(waiting(db_session, world)) == 2
+    assert [row.label for row in queries.list_unreported(db_session)] == [
+        decision.label,
+        other.label,
+    ]
+    assert len(list_waiting_headings(db_session, world)) == 2

@@ -45,7 +45,7 @@ def test_a_decision_is_registered_read_and_downloaded(office, db_session, form):
     assert "Dessa beslut är inte anmälda" in office.get(f"{PATH}?ar=1999").words
 
 
-def test_what_is_wrong_stands_by_its_field_and_nothing_is_lost(office, db_session, form):
+def test_invalid_form_shows_field_errors_and_keeps_the_input(office, db_session, form):
     page = office.post(f"{PATH}/nytt", data=form | {"decided_by_id": "0", "heading": ""})
     assert page.status_code == 422
     assert "Välj vem som har beslutat." in page.words
@@ -66,43 +66,43 @@ def test_rows_are_added_without_script(office, form):
 def test_rule_f17_k16_the_office_is_warned_while_a_decision_is_unreported(
     office, db_session, world, decide
 ):
-    made = decide()
-    assert f"Anmäl {made.label}, Hyra av lokal" in office.get("/oversikt").words
+    decision = decide()
+    assert f"Anmäl {decision.label}, Hyra av lokal" in office.get("/oversikt").words
     make.create_meeting(db_session, world)
 
     assert "Ett beslut utanför sammanträde väntar på att anmälas" in (
         office.get("/sammantraden/2017-02-24").words
     )
-    assert f"Anmäl {made.label}" in office.get("/oversikt").words
+    assert f"Anmäl {decision.label}" in office.get("/oversikt").words
     decide(heading="Inköp")
     assert "2 beslut utanför sammanträde väntar" in office.get("/sammantraden/2017-02-24").words
     assert "Att anmäla" in office.get("/sammantraden/2017-02-24/dagordning").words
     first = db_session.scalars(select(WaitingMatter).order_by(WaitingMatter.id)).first()
     office.post("/sammantraden/2017-02-24/dagordning/vantar", data={"do": f"take:{first.id}"})
     words = office.get("/oversikt").words
-    assert f"Anmäl {made.label}" not in words
+    assert f"Anmäl {decision.label}" not in words
     assert "Anmäl Delegationsbeslut 2/2017" in words
 
 
 def test_the_case_shows_its_decisions(office, decide):
-    made = decide()
+    decision = decide()
 
-    assert made.label in office.get(f"/diarium/{made.case_id}").words
+    assert decision.label in office.get(f"/diarium/{decision.case_id}").words
 
 
-def test_readers_read_and_do_not_register(client, sign_in, decide, world):
-    made = decide()
+def test_auditor_may_read_but_not_register_decisions(client, sign_in, decide, world):
+    decision = decide()
     sign_in(client, Role.AUDITOR)
 
-    assert client.get(f"{PATH}/{made.id}").status_code == 200
+    assert client.get(f"{PATH}/{decision.id}").status_code == 200
     assert "Registrera ett beslut" not in client.get(PATH).words
     assert client.get(f"{PATH}/nytt").status_code == 403
     assert client.get(f"{PATH}/999").status_code == 404
 
 
-def test_others_do_not_read(client, sign_in, decide):
-    made = decide()
+def test_applicant_may_not_read_decisions(client, sign_in, decide):
+    decision = decide()
     sign_in(client, Role.APPLICANT)
 
     assert client.get(PATH).status_code == 403
-    assert client.get(f"{PATH}/{made.id}").status_code == 403
+    assert client.get(f"{PATH}/{decision.id}").status_code == 403

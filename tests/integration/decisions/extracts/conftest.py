@@ -9,7 +9,7 @@ from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.minutes.services import freezing, writing
 from tests.factories import cycle
 from tests.factories.people import create_person, create_world
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 GOES_TO = "Åsa Öberg, Norrsele kommun\nVilma vuxenutbildning\nAkten"
 
@@ -18,28 +18,28 @@ GOES_TO = "Åsa Öberg, Norrsele kommun\nVilma vuxenutbildning\nAkten"
 def world(db_session, clock):
     """A whole association on the Monday after the meeting of 2016-11-18."""
     clock.stop(cycle.AFTERNOON)
-    made = create_world(db_session)
+    association = create_world(db_session)
     create_person(db_session, "Åsa Öberg", email="asa.oberg@norrsele.example")
-    return made
+    return association
 
 
-@kept
-def going(session, world, places):
+@cached_factory
+def freeze_with_recipients(session, world, places):
     """Freeze minutes with extract recipients; ``places`` maps § to lines: {5: lines}."""
-    meeting = cycle.drafted(session, world)
-    for one in cycle.facts(session, meeting).paragraphs:
-        if one.place in places:
+    meeting = cycle.create_closed_meeting(session, world)
+    for paragraph in cycle.load_minutes_facts(session, meeting).paragraphs:
+        if paragraph.place in places:
             writing.save_paragraph(
                 session,
                 actor=cycle.office(world),
                 meeting=meeting,
-                paragraph_id=one.id,
-                version=one.version,
-                heading=one.heading,
-                background=one.background,
-                clauses=one.clauses,
-                notes=one.notes,
-                dispatch_to=places[one.place],
+                paragraph_id=paragraph.id,
+                version=paragraph.version,
+                heading=paragraph.heading,
+                background=paragraph.background,
+                clauses=paragraph.clauses,
+                notes=paragraph.notes,
+                dispatch_to=places[paragraph.place],
                 confirmed=True,
             )
     return meeting, freezing.freeze_minutes(session, actor=cycle.office(world), meeting=meeting)
@@ -48,7 +48,9 @@ def going(session, world, places):
 @pytest.fixture
 def decided(db_session, world):
     """The meeting, attested: § 5 goes to three, § 6 to one of them."""
-    meeting, version = going(db_session, world, {5: GOES_TO, 6: "Vilma vuxenutbildning"})
+    meeting, version = freeze_with_recipients(
+        db_session, world, {5: GOES_TO, 6: "Vilma vuxenutbildning"}
+    )
     cycle.sign_all(db_session, world, meeting, version)
     return meeting
 
@@ -57,5 +59,5 @@ def decided(db_session, world):
 def outbox(db_session):
     """``outbox()`` returns every queued mail with an extract, oldest first."""
     of_extracts = OutboxMessage.subject_type == "extract"
-    found = select(OutboxMessage).where(of_extracts).order_by(OutboxMessage.id)
-    return lambda: list(db_session.scalars(found))
+    statement = select(OutboxMessage).where(of_extracts).order_by(OutboxMessage.id)
+    return lambda: list(db_session.scalars(statement))

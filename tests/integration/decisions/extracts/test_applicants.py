@@ -25,23 +25,25 @@ def world(db_session, clock):
 @pytest.fixture
 def rejected(db_session, world, clock):
     """A rejected application whose § goes to the applicant by word and by name, and to others."""
-    application = board.ready(db_session, world)
-    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
+    application = board.create_ready_application(db_session, world)
+    meeting = board.summon_and_open(
+        db_session, world, board.place_on_agenda(db_session, world, application)
+    )
     reasons = "Insatsen ryms inte i ramen."
-    board.state(db_session, world, application, DecisionKind.REJECT, reasons=reasons)
+    board.enter_ruling(db_session, world, application, DecisionKind.REJECT, reasons=reasons)
     actor = cycle.office(world)
     cycle.read_every_decision(db_session, world, meeting)
-    for one in cycle.facts(db_session, meeting).paragraphs:
-        if one.case_id == application.case_id:
+    for paragraph in cycle.load_minutes_facts(db_session, meeting).paragraphs:
+        if paragraph.case_id == application.case_id:
             writing.save_paragraph(
                 db_session,
                 actor=actor,
                 meeting=meeting,
-                paragraph_id=one.id,
-                version=one.version,
-                heading=one.heading,
-                background=one.background,
-                notes=one.notes,
+                paragraph_id=paragraph.id,
+                version=paragraph.version,
+                heading=paragraph.heading,
+                background=paragraph.background,
+                notes=paragraph.notes,
                 dispatch_to=f"Sökanden\n{application.organisation}\nLSG",
                 confirmed=True,
             )
@@ -60,7 +62,7 @@ def test_an_applicant_with_a_decision_letter_is_shown_so_and_is_not_waited_for(
     page = f"/sammantraden/{meeting.held_on}/expediering"
     office = as_user(world.director)
 
-    assert [one.name for one in queries.list_waiting_recipients(db_session)] == ["LSG"]
+    assert [line.name for line in queries.list_waiting_recipients(db_session)] == ["LSG"]
     before = office.get(page).words
     assert before.count("Får ett beslutsmeddelande, inte skickat ännu") == 2
     assert "En mottagare av 3 väntar" in before
@@ -74,11 +76,13 @@ def test_an_applicant_with_a_decision_letter_is_shown_so_and_is_not_waited_for(
     assert f"/ansokningar/{application.id}/beslutsmeddelande" in hrefs
 
 
-def test_rule_a5_others_who_get_a_rejection_are_told_how_to_appeal(
-    db_session, world, rejected, outbox
-):
+def test_rule_a5_extract_of_a_rejection_explains_how_to_appeal(db_session, world, rejected, outbox):
     meeting, _ = rejected
-    row = next(one for one in queries.list_recipients(db_session, meeting.id) if one.name == "LSG")
+    row = next(
+        recipient
+        for recipient in queries.list_recipients(db_session, meeting.id)
+        if recipient.name == "LSG"
+    )
 
     services.send_extracts(
         db_session,

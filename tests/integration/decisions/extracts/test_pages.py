@@ -13,20 +13,20 @@ from app.kernel.core.actor import Role
 from app.kernel.core.hooks import tasks
 from tests.factories import cycle
 from tests.factories.cycle import sign_all
-from tests.integration.decisions.extracts.conftest import going
+from tests.integration.decisions.extracts.conftest import freeze_with_recipients
 
 DAY = "/sammantraden/2016-11-18"
 PAGE = f"{DAY}/expediering"
 SEND = f"{PAGE}/skicka?p=5"
-LEFT = "Expediera beslut från den 18 november 2016"
+TASK_TEXT = "Expediera beslut från den 18 november 2016"
 
 
-def fill(page, **changed):
+def fill_form(page, **changed):
     """Return the form as the page suggests it, with some rows changed: way_0="letter"."""
     form = page.form()
     for name, value in changed.items():
-        what, _, row = name.partition("_")
-        form[f"recipients-{row}-{what}"] = value
+        field, _, row = name.partition("_")
+        form[f"recipients-{row}-{field}"] = value
     return form
 
 
@@ -39,7 +39,7 @@ def test_the_office_sends_what_the_register_suggests(db_session, decided, world,
     assert page.value("recipients-1-address") == ""
     assert page.value("recipients-2-address") == "Utdraget finns i ärendets akt."
 
-    sent = office.post(SEND, data=fill(page, way_1="letter", address_1="Storgatan 2"))
+    sent = office.post(SEND, data=fill_form(page, way_1="letter", address_1="Storgatan 2"))
     after = office.get(PAGE)
 
     assert sent.location.endswith(PAGE)
@@ -48,68 +48,75 @@ def test_the_office_sends_what_the_register_suggests(db_session, decided, world,
     assert "Brev att skriva ut och posta" in after.words
     assert "Behövs inte: Utdraget finns i ärendets akt." in after.words
     assert len(outbox()) == 1
-    made = db_session.scalars(select(Dispatch).order_by(Dispatch.id)).first()
-    file = office.get(f"{PAGE}/{made.id}/utdrag.docx")
-    assert file.data == files.read_content(made.extract.file_version)
+    dispatch = db_session.scalars(select(Dispatch).order_by(Dispatch.id)).first()
+    file = office.get(f"{PAGE}/{dispatch.id}/utdrag.docx")
+    assert file.data == files.read_content(dispatch.extract.file_version)
     again = office.get(SEND)
     assert again.location.endswith(PAGE)
     assert "har redan fått sitt utdrag" in office.get(PAGE).words
 
 
-def test_what_is_missing_is_said_beside_its_field_and_what_was_typed_is_kept(
-    decided, world, as_user, outbox
-):
+def test_invalid_recipients_show_field_errors_and_keep_the_input(decided, world, as_user, outbox):
     office = as_user(world.director)
     page = office.get(SEND)
 
-    wrong = office.post(SEND, data=fill(page, address_0="åsa", way_2="not_needed", address_2=""))
+    response = office.post(
+        SEND, data=fill_form(page, address_0="åsa", way_2="not_needed", address_2="")
+    )
 
-    assert wrong.status_code == 422
-    assert "Skriv e-postadressen med @ och punkt" in wrong.words
-    assert "Skriv e-postadressen till Vilma vuxenutbildning" in wrong.words
-    assert "Skriv varför Akten inte behöver något utdrag." in wrong.words
-    assert wrong.value("recipients-0-address") == "åsa"
+    assert response.status_code == 422
+    assert "Skriv e-postadressen med @ och punkt" in response.words
+    assert "Skriv e-postadressen till Vilma vuxenutbildning" in response.words
+    assert "Skriv varför Akten inte behöver något utdrag." in response.words
+    assert response.value("recipients-0-address") == "åsa"
     assert outbox() == []
 
 
-def test_a_letter_is_noted_as_posted_and_a_mail_is_asked_about_before_it_goes_again(
+def test_letter_is_marked_posted_and_resending_an_email_needs_confirmation(
     db_session, decided, world, as_user, outbox
 ):
     office = as_user(world.director)
     page = office.get(SEND)
-    office.post(SEND, data=fill(page, way_1="letter"))
+    office.post(SEND, data=fill_form(page, way_1="letter"))
     mail, letter = db_session.scalars(select(Dispatch).order_by(Dispatch.id))
-    post = f"{PAGE}/{letter.id}/postat"
-    wrong = office.post(post, data={"posted_on": "2031-01-01"})
-    assert (wrong.status_code, "Datumet ligger i framtiden." in wrong.words) == (422, True)
-    office.post(post, data=office.get(post).form())
+    posted_url = f"{PAGE}/{letter.id}/postat"
+    future_response = office.post(posted_url, data={"posted_on": "2031-01-01"})
+    assert (
+        future_response.status_code,
+        "Datumet ligger i framtiden." in future_response.words,
+    ) == (422, True)
+    office.post(posted_url, data=office.get(posted_url).form())
     assert "Postat mån 21 nov 2016" in office.get(PAGE).words
-    assert office.get(post).status_code == 404
+    assert office.get(posted_url).status_code == 404
 
-    again = f"{PAGE}/{mail.id}/igen"
-    assert "har inte gått fram" in office.get(again).words
+    resend_url = f"{PAGE}/{mail.id}/igen"
+    assert "har inte gått fram" in office.get(resend_url).words
     (queued,) = outbox()
     queued.sent_at = kernel_clock.now()
     db_session.flush()
-    asked = office.get(again)
-    assert "Skicka det en gång till bara om mottagaren har bett om det." in asked.words
-    office.post(again, data=asked.form())
+    confirmation_page = office.get(resend_url)
+    assert "Skicka det en gång till bara om mottagaren har bett om det." in confirmation_page.words
+    office.post(resend_url, data=confirmation_page.form())
     assert len(outbox()) == 2
     assert office.get(f"{PAGE}/{letter.id}/igen").status_code == 404
 
 
-def test_a_mail_that_failed_says_what_the_server_answered_and_can_go_elsewhere(
+def test_failed_email_shows_the_server_reply_and_can_be_reopened(
     db_session, decided, world, as_user, outbox
 ):
     office = as_user(world.director)
-    office.post(SEND, data=fill(office.get(SEND), way_1="letter"))
+    office.post(SEND, data=fill_form(office.get(SEND), way_1="letter"))
     (queued,) = outbox()
     queued.failed_at, queued.last_error = kernel_clock.now(), "550 okänd mottagare"
     db_session.flush()
 
     page = office.get(PAGE)
     assert "Kom inte fram. 550 okänd mottagare" in page.words
-    row = next(one for one in queries.list_recipients(db_session, decided.id) if one.position == 0)
+    row = next(
+        recipient
+        for recipient in queries.list_recipients(db_session, decided.id)
+        if recipient.position == 0
+    )
     opened = office.post(f"{PAGE}/mottagare/{row.id}/oppna")
 
     assert opened.location.endswith(SEND)
@@ -128,7 +135,7 @@ def test_several_paragraphs_are_chosen_together(decided, world, as_user):
 
 
 def test_rule_o5_the_page_is_not_there_before_the_attestation(db_session, world, as_user):
-    meeting, version = going(db_session, world, {5: "Akten"})
+    meeting, version = freeze_with_recipients(db_session, world, {5: "Akten"})
     office = as_user(world.director)
     assert office.get(PAGE).status_code == 404
     sign_all(db_session, world, meeting, version)
@@ -147,42 +154,46 @@ def test_the_auditor_reads_and_only_the_office_sends(decided, world, as_user):
 
 
 def test_nothing_to_send_says_where_recipients_are_written(db_session, world, as_user):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     sign_all(db_session, world, meeting, version)
 
     assert "Inget ska expedieras" in as_user(world.director).get(PAGE).words
 
 
-def left(app, session, world):
+def list_dispatch_tasks(app, session, world):
     session.flush()
     with app.test_request_context():
         actor = world.actor(world.director, Role.DIRECTOR)
-        found = [t for answer in tasks(session, actor, kernel_clock.today()) for t in answer]
-    return [(t.text, t.href) for t in found if t.text.startswith("Expediera")]
+        all_tasks = [
+            task for answer in tasks(session, actor, kernel_clock.today()) for task in answer
+        ]
+    return [(task.text, task.href) for task in all_tasks if task.text.startswith("Expediera")]
 
 
-def test_the_office_has_it_to_do_until_everybody_has_got_it_or_does_not_need_it(
+def test_dispatch_task_remains_until_every_recipient_is_handled(
     app, db_session, decided, world, as_user
 ):
     office = as_user(world.director)
-    assert left(app, db_session, world) == [(LEFT, PAGE)]
+    assert list_dispatch_tasks(app, db_session, world) == [(TASK_TEXT, PAGE)]
     assert "4 mottagare väntar på protokollsutdrag" in office.get(DAY).words
 
-    office.post(SEND, data=fill(office.get(SEND), way_1="letter"))
+    office.post(SEND, data=fill_form(office.get(SEND), way_1="letter"))
     other = f"{PAGE}/skicka?p=6"
-    office.post(other, data=fill(office.get(other), way_0="not_needed", address_0="Har fått det."))
-    assert left(app, db_session, world) == [(LEFT, PAGE)]
+    office.post(
+        other, data=fill_form(office.get(other), way_0="not_needed", address_0="Har fått det.")
+    )
+    assert list_dispatch_tasks(app, db_session, world) == [(TASK_TEXT, PAGE)]
     letter = db_session.scalars(select(Dispatch).where(Dispatch.way == "letter")).one()
     office.post(f"{PAGE}/{letter.id}/postat", data={"posted_on": "2016-11-21"})
 
-    assert left(app, db_session, world) == []
+    assert list_dispatch_tasks(app, db_session, world) == []
     assert "Alla mottagare har fått sitt protokollsutdrag" in office.get(PAGE).words
     assert "väntar på protokollsutdrag" not in office.get(DAY).words
 
 
 def test_the_case_shows_what_was_sent_about_it(db_session, decided, world, as_user):
     office = as_user(world.director)
-    office.post(SEND, data=fill(office.get(SEND), way_1="letter"))
+    office.post(SEND, data=fill_form(office.get(SEND), way_1="letter"))
     case_id = queries.map_paragraphs_by_number(db_session, decided.id)[5].case_id
 
     words = office.get(f"/diarium/{case_id}").words
@@ -192,12 +203,12 @@ def test_the_case_shows_what_was_sent_about_it(db_session, decided, world, as_us
 
 
 @pytest.mark.parametrize("path", [PAGE, SEND])
-def test_the_pages_keep_within_their_statements(decided, world, as_user, counting, path):
+def test_pages_stay_within_their_query_budget(decided, world, as_user, counting, path):
     office = as_user(world.director)
     office.get(path)
 
-    with counting() as seen:
+    with counting() as statements:
         office.get(path)
 
-    asked = [one for one in seen if one.startswith("SELECT")]
-    assert len(asked) <= 13, "\n\n".join(asked)
+    selects = [statement for statement in statements if statement.startswith("SELECT")]
+    assert len(selects) <= 13, "\n\n".join(selects)

@@ -23,7 +23,7 @@ from app.kernel.mail.smtp import SmtpMailer
 from app.meetings.minutes.models import Extract
 from tests.factories import cycle
 from tests.factories.cycle import sign_all
-from tests.integration.decisions.extracts.conftest import going
+from tests.integration.decisions.extracts.conftest import freeze_with_recipients
 from tests.support import smtp
 
 OUTGOING = (
@@ -34,30 +34,30 @@ OUTGOING = (
 ASA = "asa.oberg@norrsele.example"
 
 
-def lines(session, meeting):
+def map_recipients(session, meeting):
     session.flush()
     return {
-        (one.paragraph.number, one.name): one
-        for one in queries.list_recipients(session, meeting.id)
+        (recipient.paragraph.number, recipient.name): recipient
+        for recipient in queries.list_recipients(session, meeting.id)
     }
 
 
-def choices(session, meeting, *chosen):
+def build_choices(session, meeting, *chosen):
     """Return choices by (number, name, way, address)."""
-    rows = lines(session, meeting)
-    return [Choice((rows[number, name].id,), way, to) for number, name, way, to in chosen]
+    rows = map_recipients(session, meeting)
+    return [Choice((rows[number, name].id,), way, address) for number, name, way, address in chosen]
 
 
 def send(session, world, meeting, *chosen, numbers=(5,)):
-    done = services.send_extracts(
+    outcome = services.send_extracts(
         session,
         actor=cycle.office(world),
         meeting_id=meeting.id,
         numbers=numbers,
-        choices=choices(session, meeting, *chosen),
+        choices=build_choices(session, meeting, *chosen),
     )
     session.flush()
-    return done
+    return outcome
 
 
 TO_ASA = (5, "Åsa Öberg, Norrsele kommun", DeliveryMethod.MAIL, ASA)
@@ -65,43 +65,43 @@ TO_VILMA = (5, "Vilma vuxenutbildning", DeliveryMethod.LETTER, "Vilma, Storgatan
 TO_FILE = (5, "Akten", DeliveryMethod.NOT_NEEDED, "Utdraget finns i ärendets akt.")
 
 
-def states(session, meeting):
+def map_states(session, meeting):
     session.expire_all()
     return {
-        one.name: derive_state(
-            queries.build_delivery_facts(one.dispatch) if one.dispatch else None,
-            not_needed=one.not_needed,
+        recipient.name: derive_state(
+            queries.build_delivery_facts(recipient.dispatch) if recipient.dispatch else None,
+            not_needed=recipient.not_needed,
         )
-        for one in queries.list_recipients(session, meeting.id)
-        if one.paragraph.number == 5
+        for recipient in queries.list_recipients(session, meeting.id)
+        if recipient.paragraph.number == 5
     }
 
 
 def test_the_recipients_of_the_frozen_minutes_are_listed_when_the_last_one_has_signed(
     db_session, world
 ):
-    meeting, version = going(db_session, world, {5: "Åsa Öberg\nAkten\nÅsa Öberg"})
-    assert lines(db_session, meeting) == {}
+    meeting, version = freeze_with_recipients(db_session, world, {5: "Åsa Öberg\nAkten\nÅsa Öberg"})
+    assert map_recipients(db_session, meeting) == {}
 
     sign_all(db_session, world, meeting, version)
 
-    assert list(lines(db_session, meeting)) == [(5, "Åsa Öberg"), (5, "Akten")]
+    assert list(map_recipients(db_session, meeting)) == [(5, "Åsa Öberg"), (5, "Akten")]
 
 
-def test_one_extract_is_made_for_all_and_the_same_for_those_who_get_it_later(
-    db_session, world, decided, outbox
-):
-    done = send(db_session, world, decided, TO_ASA, TO_FILE)
+def test_all_recipients_share_one_extract_even_when_sent_later(db_session, world, decided, outbox):
+    first = send(db_session, world, decided, TO_ASA, TO_FILE)
     later = send(db_session, world, decided, TO_VILMA)
 
     (extract,) = db_session.scalars(select(Extract))
-    assert (done.mails, done.letters, later.mails, later.letters) == (1, 0, 0, 1)
+    assert (first.mails, first.letters, later.mails, later.letters) == (1, 0, 0, 1)
     assert extract.paragraphs == "§ 5"
-    assert {one.extract_id for one in db_session.scalars(select(Dispatch))} == {extract.id}
+    assert {dispatch.extract_id for dispatch in db_session.scalars(select(Dispatch))} == {
+        extract.id
+    }
     (mail,) = outbox()
     assert mail.recipient == ASA
     assert mail.attachments[0]["sha256"] == extract.file_version.sha256
-    assert states(db_session, decided) == {
+    assert map_states(db_session, decided) == {
         "Åsa Öberg, Norrsele kommun": DeliveryState.QUEUED,
         "Vilma vuxenutbildning": DeliveryState.PRINTED,
         "Akten": DeliveryState.NOT_NEEDED,
@@ -126,7 +126,7 @@ def test_rule_o1_a_mailed_extract_says_what_was_decided_and_is_registered_on_its
     assert record.case_id == paragraph.case_id
     assert record.counterpart == "Åsa Öberg, Norrsele kommun"
     assert record.content == "Protokollsutdrag § 5, expedierat med e-post"
-    assert [one.file_version_id for one in record.files] == [
+    assert [link.file_version_id for link in record.files] == [
         db_session.scalars(select(Extract)).one().file_version_id
     ]
 
@@ -147,7 +147,7 @@ def test_a_paragraph_without_a_case_is_registered_on_the_meetings(db_session, wo
 def test_several_paragraphs_go_in_one_extract_and_one_mail_to_each_address(
     db_session, world, decided, outbox
 ):
-    rows = lines(db_session, decided)
+    rows = map_recipients(db_session, decided)
     both = (rows[5, "Vilma vuxenutbildning"].id, rows[6, "Vilma vuxenutbildning"].id)
     services.send_extracts(
         db_session,
@@ -161,10 +161,10 @@ def test_several_paragraphs_go_in_one_extract_and_one_mail_to_each_address(
     )
 
     (mail,) = outbox()
-    made = db_session.scalars(select(Dispatch)).one()
-    assert mail.recipient == made.address == "vilma@alvby.example"
-    assert made.recipient == "Vilma vuxenutbildning; Akten"
-    assert made.made_by == audit_log.SYSTEM_NAME
+    dispatch = db_session.scalars(select(Dispatch)).one()
+    assert mail.recipient == dispatch.address == "vilma@alvby.example"
+    assert dispatch.recipient == "Vilma vuxenutbildning; Akten"
+    assert dispatch.made_by == audit_log.SYSTEM_NAME
     assert db_session.scalars(select(Extract)).one().paragraphs == "§§ 5–6"
 
 
@@ -181,15 +181,15 @@ def test_sending_again_by_mistake_sends_nothing(db_session, world, decided, outb
     assert len(outbox()) == 1
 
 
-def test_who_is_opened_again_for_the_same_address_gets_no_second_mail(
+def test_reopened_recipient_gets_no_second_email_at_the_same_address(
     db_session, world, decided, outbox
 ):
     send(db_session, world, decided, TO_ASA)
-    row = lines(db_session, decided)[5, "Åsa Öberg, Norrsele kommun"]
+    row = map_recipients(db_session, decided)[5, "Åsa Öberg, Norrsele kommun"]
     number = services.reopen_recipient(
         db_session, actor=None, meeting_id=decided.id, recipient_id=row.id
     )
-    assert (number, states(db_session, decided)[row.name]) == (5, DeliveryState.OPEN)
+    assert (number, map_states(db_session, decided)[row.name]) == (5, DeliveryState.OPEN)
 
     same = send(db_session, world, decided, TO_ASA)
     assert (same.mails, len(outbox())) == (0, 1)
@@ -211,7 +211,9 @@ def test_who_is_opened_again_for_the_same_address_gets_no_second_mail(
         (DeliveryMethod.NOT_NEEDED, "", "dispatch.no_reason"),
     ],
 )
-def test_a_choice_that_says_too_little_is_refused(db_session, world, decided, way, address, code):
+def test_choice_without_valid_address_or_reason_is_refused(
+    db_session, world, decided, way, address, code
+):
     with pytest.raises(DomainError) as refused:
         send(db_session, world, decided, (5, "Akten", way, address))
 
@@ -219,7 +221,7 @@ def test_a_choice_that_says_too_little_is_refused(db_session, world, decided, wa
 
 
 def test_rule_o5_nothing_is_sent_before_the_attestation(db_session, world):
-    meeting, _ = going(db_session, world, {5: "Akten"})
+    meeting, _ = freeze_with_recipients(db_session, world, {5: "Akten"})
 
     for numbers, code in (((), "dispatch.nothing_chosen"), ((5,), "dispatch.nothing_left")):
         with pytest.raises(DomainError) as refused:
@@ -237,13 +239,13 @@ def test_a_letter_is_registered_as_outgoing_the_day_it_was_posted(
     db_session, world, decided, clock
 ):
     send(db_session, world, decided, TO_VILMA)
-    made = db_session.scalars(select(Dispatch)).one()
+    dispatch = db_session.scalars(select(Dispatch)).one()
     assert list(db_session.scalars(OUTGOING)) == []
     today = clock.move(days=1).date()
 
     def post(day):
         services.register_posted(
-            db_session, actor=None, meeting_id=decided.id, dispatch_id=made.id, posted_on=day
+            db_session, actor=None, meeting_id=decided.id, dispatch_id=dispatch.id, posted_on=day
         )
 
     for day, code in (
@@ -258,7 +260,7 @@ def test_a_letter_is_registered_as_outgoing_the_day_it_was_posted(
     record = db_session.scalars(OUTGOING).one()
     assert (record.dated, record.counterpart) == (today, "Vilma vuxenutbildning")
     assert record.content == "Protokollsutdrag § 5, expedierat som brev"
-    assert states(db_session, decided)["Vilma vuxenutbildning"] is DeliveryState.POSTED
+    assert map_states(db_session, decided)["Vilma vuxenutbildning"] is DeliveryState.POSTED
     with pytest.raises(DomainError) as twice:
         post(today)
     assert twice.value.code == "dispatch.already_posted"
@@ -287,38 +289,40 @@ def test_a_mail_is_not_posted_and_a_letter_not_mailed_again(db_session, world, d
         )
 
 
-def test_what_did_not_leave_is_tried_again_and_what_left_is_sent_once_more(
+def test_resend_retries_an_unsent_email_and_copies_a_sent_one(
     db_session, world, decided, outbox, clock
 ):
     send(db_session, world, decided, TO_ASA)
-    made = db_session.scalars(select(Dispatch)).one()
+    dispatch = db_session.scalars(select(Dispatch)).one()
 
     def again():
-        services.resend_extract(db_session, actor=None, meeting_id=decided.id, dispatch_id=made.id)
+        services.resend_extract(
+            db_session, actor=None, meeting_id=decided.id, dispatch_id=dispatch.id
+        )
         db_session.flush()
 
     (first,) = outbox()
     first.last_error, first.next_try_at = "450 vänta", clock.move(hours=2)
     db_session.flush()
-    assert states(db_session, decided)[TO_ASA[1]] is DeliveryState.RETRYING
+    assert map_states(db_session, decided)[TO_ASA[1]] is DeliveryState.RETRYING
     clock.stop(cycle.AFTERNOON)
     again()
     assert (len(outbox()), first.next_try_at) == (1, cycle.AFTERNOON)
     first.failed_at = cycle.AFTERNOON
     db_session.flush()
-    assert states(db_session, decided)[TO_ASA[1]] is DeliveryState.FAILED
+    assert map_states(db_session, decided)[TO_ASA[1]] is DeliveryState.FAILED
     again()
     assert len(outbox()) == 1
-    assert states(db_session, decided)[TO_ASA[1]] is DeliveryState.QUEUED
+    assert map_states(db_session, decided)[TO_ASA[1]] is DeliveryState.QUEUED
     first.sent_at = cycle.AFTERNOON
     db_session.flush()
     again()
 
     mails = outbox()
     assert len(mails) == 2
-    assert len({(one.heading, one.body, str(one.attachments)) for one in mails}) == 1
+    assert len({(mail.heading, mail.body, str(mail.attachments)) for mail in mails}) == 1
     outgoing = db_session.scalars(OUTGOING)
-    assert [one.content.rpartition(", ")[2] for one in outgoing] == [
+    assert [record.content.rpartition(", ")[2] for record in outgoing] == [
         "expedierat med e-post",
         "expedierat med e-post igen",
     ]
@@ -343,15 +347,15 @@ def test_the_mailed_attachment_is_the_extract_byte_by_byte(
         while worker.deliver_next(settings, mailer):
             pass
 
-    (mail,) = [one for one in box.received if "Protokollsutdrag" in one["Subject"]]
+    (mail,) = [message for message in box.received if "Protokollsutdrag" in message["Subject"]]
     (part,) = mail.iter_attachments()
     assert mail["To"] == ASA
     assert part.get_content() == content
     assert part.get_filename() == "protokollsutdrag-2016-11-18-p5.docx"
-    assert states(db_session, decided)[TO_ASA[1]] is DeliveryState.SENT
+    assert map_states(db_session, decided)[TO_ASA[1]] is DeliveryState.SENT
 
 
-def refused(session, statement):
+def is_rejected_by_database(session, statement):
     try:
         with session.begin_nested():
             session.execute(statement)
@@ -360,7 +364,7 @@ def refused(session, statement):
     return False
 
 
-def test_the_database_itself_keeps_what_was_sent(db_session, world, decided):
+def test_database_rejects_changed_or_invalid_dispatches(db_session, world, decided):
     send(db_session, world, decided, TO_ASA, TO_VILMA, TO_FILE)
     mail, letter = db_session.scalars(select(Dispatch).order_by(Dispatch.id))
     values = {c.name: getattr(mail, c.name) for c in Dispatch.__table__.columns} | {"id": 99}
@@ -372,41 +376,49 @@ def test_the_database_itself_keeps_what_was_sent(db_session, world, decided):
         {"way": "letter"},
         {"made_by": "Någon annan"},
     ):
-        assert refused(db_session, update(Dispatch).values(change)), change
-    assert refused(db_session, delete(Dispatch))
-    assert refused(db_session, insert(Dispatch).values(values))  # the same address twice
-    for wrong in (
+        assert is_rejected_by_database(db_session, update(Dispatch).values(change)), change
+    assert is_rejected_by_database(db_session, delete(Dispatch))
+    assert is_rejected_by_database(
+        db_session, insert(Dispatch).values(values)
+    )  # the same address twice
+    for invalid in (
         {"address": ""},
         {"recipient": ""},
         {"way": "not_needed"},
         {"address": "a@b.example", "outbox_message_id": None},
         {"address": "a@b.example", "posted_on": date(2016, 11, 21)},
     ):
-        assert refused(db_session, insert(Dispatch).values(values | wrong)), wrong
-    here = Dispatch.id == letter.id
-    db_session.execute(update(Dispatch).where(here).values(posted_on=date(2016, 11, 21)))
-    assert refused(db_session, update(Dispatch).where(here).values(posted_on=date(2016, 12, 1)))
+        assert is_rejected_by_database(db_session, insert(Dispatch).values(values | invalid)), (
+            invalid
+        )
+    is_letter = Dispatch.id == letter.id
+    db_session.execute(update(Dispatch).where(is_letter).values(posted_on=date(2016, 11, 21)))
+    assert is_rejected_by_database(
+        db_session, update(Dispatch).where(is_letter).values(posted_on=date(2016, 12, 1))
+    )
 
 
-def test_the_database_itself_keeps_whom_a_paragraph_goes_to(db_session, world, decided):
+def test_database_rejects_changed_or_invalid_recipients(db_session, world, decided):
     send(db_session, world, decided, TO_ASA)
-    one = lines(db_session, decided)[5, "Akten"]
-    values = {c.name: getattr(one, c.name) for c in DispatchRecipient.__table__.columns}
+    recipient = map_recipients(db_session, decided)[5, "Akten"]
+    values = {c.name: getattr(recipient, c.name) for c in DispatchRecipient.__table__.columns}
 
-    assert refused(db_session, update(DispatchRecipient).values(name="Någon annan"))
-    assert refused(db_session, update(DispatchRecipient).values(paragraph_id=99))
-    assert refused(db_session, delete(DispatchRecipient))
-    assert refused(db_session, insert(DispatchRecipient).values(values | {"id": 99}))
+    assert is_rejected_by_database(db_session, update(DispatchRecipient).values(name="Någon annan"))
+    assert is_rejected_by_database(db_session, update(DispatchRecipient).values(paragraph_id=99))
+    assert is_rejected_by_database(db_session, delete(DispatchRecipient))
+    assert is_rejected_by_database(
+        db_session, insert(DispatchRecipient).values(values | {"id": 99})
+    )
     sent = DispatchRecipient.dispatch_id.is_not(None)
     both = update(DispatchRecipient).where(sent).values(not_needed="Nej")
-    assert refused(db_session, both)
+    assert is_rejected_by_database(db_session, both)
 
 
-def test_who_needed_no_extract_can_be_opened_again(db_session, world, decided):
+def test_recipient_marked_not_needed_can_be_reopened(db_session, world, decided):
     send(db_session, world, decided, TO_FILE)
-    row = lines(db_session, decided)[5, "Akten"]
-    assert states(db_session, decided)["Akten"] is not DeliveryState.OPEN
+    row = map_recipients(db_session, decided)[5, "Akten"]
+    assert map_states(db_session, decided)["Akten"] is not DeliveryState.OPEN
 
     services.reopen_recipient(db_session, actor=None, meeting_id=decided.id, recipient_id=row.id)
 
-    assert states(db_session, decided)["Akten"] is DeliveryState.OPEN
+    assert map_states(db_session, decided)["Akten"] is DeliveryState.OPEN

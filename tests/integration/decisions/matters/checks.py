@@ -48,13 +48,13 @@ def read_verdict(case, stored):
 
 
 def check_stored(office):
-    excess, held = measure_payments(office)
-    if excess > held:
+    excess, held_ore = measure_payments(office)
+    if excess > held_ore:
         yield "I2", f"{excess} öre approved above the agreement and not claimed back"
     violations = list_violations(office.session)
     # A payment on a payment list may have left the bank, so a cut does not stop it. It is reported
     # until the office stops it or claims it back.
-    is_held = 0 < excess <= held
+    is_held = 0 < excess <= held_ore
     if is_held and not any(violation.invariant == "I2" for violation in violations):
         yield "I2", "a listed payment above the agreement is not reported"
     for violation in violations:
@@ -100,9 +100,9 @@ def check_measures(office):
         compared = measures.compare_with_ledger(
             office.session, office.get_writer(0), initiative, YEAR, places
         )
-        for place, (shown, in_ledger) in compared.items():
-            if shown != in_ledger:
-                yield "I8", f"{place} shows {shown}, the ledger has {in_ledger}"
+        for place, (on_page, in_ledger) in compared.items():
+            if on_page != in_ledger:
+                yield "I8", f"{place} shows {on_page}, the ledger has {in_ledger}"
 
 
 def measure_payments(office):
@@ -110,17 +110,17 @@ def measure_payments(office):
     initiative = office.find_initiative()
     if initiative is None:
         return 0, 0
-    approved = held = 0
+    approved = held_ore = 0
     for request in payments.list_requests(office.session, initiative):
         if request.state in {RequestState.APPROVED, RequestState.PAID}:
             approved += office.requested[request.id]
             is_listed = request.state is RequestState.APPROVED and request.payment.listed
             if is_listed or request.id in office.paid_while_held:
-                held += office.requested[request.id]
+                held_ore += office.requested[request.id]
     claimed = sum(
         claim.outstanding for claim in payments.list_outstanding_claims(office.session, initiative)
     )
-    return approved - claimed - sum_agreed(office), held
+    return approved - claimed - sum_agreed(office), held_ore
 
 
 def sum_agreed(office):
@@ -170,19 +170,25 @@ def _check_locked(office, paragraph):
         verdict := read_verdict(paragraph.case, row.ruling)
     ) != paragraph.verdict and paragraph.meeting.decides:
         yield "I4", f"{paragraph.verdict} won, {verdict} is locked"
-    given = assignments.list_for_paragraph(office.session, paragraph.id)
-    registered = {each.id: (each.what, each.person_id, each.due_on) for each in given}
+    commissions = assignments.list_for_paragraph(office.session, paragraph.id)
+    registered = {
+        commission.id: (commission.what, commission.person_id, commission.due_on)
+        for commission in commissions
+    }
     printed = [text for text in row.texts if text.startswith("uppdra")]
     is_printed = len(printed) == len(registered) and all(
-        any(what in text and plain(format_day(due_on)) in plain(text) for text in printed)
-        for what, _, due_on in paragraph.assignments.values()
+        any(
+            task in text and normalize_spaces(format_day(due_on)) in normalize_spaces(text)
+            for text in printed
+        )
+        for task, _, due_on in paragraph.assignments.values()
     )
-    stand = all(each.stands == paragraph.is_signed for each in given)
-    if registered != paragraph.assignments or not is_printed or not stand:
+    states_match = all(commission.stands == paragraph.is_signed for commission in commissions)
+    if registered != paragraph.assignments or not is_printed or not states_match:
         yield "I7", f"given {paragraph.assignments}, registered {registered}, printed {printed}"
 
 
-def plain(text):
+def normalize_spaces(text):
     return " ".join(text.split())
 
 
@@ -190,7 +196,7 @@ def _read_word(content):
     with zipfile.ZipFile(io.BytesIO(content)) as archive:
         parts = (name for name in archive.namelist() if re.match(r"word/(document|header)", name))
         xml = "".join(archive.read(name).decode() for name in parts)
-    return plain(re.sub(r"<[^>]+>", "", re.sub(r"</w:p>|<w:tab/>|<w:br/>", " ", xml)))
+    return normalize_spaces(re.sub(r"<[^>]+>", "", re.sub(r"</w:p>|<w:tab/>|<w:br/>", " ", xml)))
 
 
 def _format_amount(ore):
@@ -200,7 +206,7 @@ def _format_amount(ore):
 def check_documents(office):
     """Read the Word files and the public page about each grant in effect."""
     page = office.visitor.get("/beviljade-insatser")
-    sections = [plain(text_of(section)) for section in page.tree.iter("section")]
+    sections = [normalize_spaces(text_of(section)) for section in page.tree.iter("section")]
     for case in office.applications:
         paragraph, grant = find_in_effect(office.paragraphs, case) or (None, None)
         case_number = office.get_application(case).case_number
@@ -211,7 +217,7 @@ def check_documents(office):
             continue
         day = paragraph.meeting.day
         number = office.session.get_one(Paragraph, paragraph.id).number
-        dated, cited = f"(?:{day}|{plain(format_day(day))})", rf"§ {number}\b"
+        dated, cited = f"(?:{day}|{normalize_spaces(format_day(day))})", rf"§ {number}\b"
         patterns = {
             "amount": rf"(?<!\d){_format_amount(grant.total)}",
             "§": cited,

@@ -78,9 +78,9 @@ from tests.factories.people import (
 from tests.integration.decisions.matters import checks, model
 from tests.integration.decisions.matters.checks import BUDGET_YEAR, YEAR
 from tests.integration.decisions.matters.model import BrokenInvariant, Grant, find_in_effect
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 from tests.support.people import sign_in
-from tests.support.second_factor import strong
+from tests.support.second_factor import build_signing_credentials
 
 KR = 100
 FIRST_DAY = date(YEAR, 2, 24)
@@ -161,7 +161,7 @@ def has_agreement(office, case, *states):
     return (agreement.state if agreement else None) in states
 
 
-@kept
+@cached_factory
 def create_association(session):
     """Return an association with a presidium, an applicant, and her application."""
     world = create_world(session)
@@ -172,7 +172,12 @@ def create_association(session):
     person = create_person(session, "Fatima Hadad", email="fatima@medlefors.example")
     create_seat(session, person, Role.APPLICANT)
     applicant = create_login(session, person)
-    return world, presidium, applicant, board.ready(session, world, applicant=person)
+    return (
+        world,
+        presidium,
+        applicant,
+        board.create_ready_application(session, world, applicant=person),
+    )
 
 
 class Office:
@@ -248,13 +253,13 @@ class Office:
             payments.list_requests(self.session, self.find_initiative()) if self.requested else []
         )
 
-    def _at(self, meeting):
+    def _meeting_arguments(self, meeting):
         return {"actor": self.actor, "meeting": self.get_meeting(meeting)}
 
-    def _in(self, paragraph):
-        return self._at(paragraph.meeting) | {"paragraph_id": paragraph.id}
+    def _paragraph_arguments(self, paragraph):
+        return self._meeting_arguments(paragraph.meeting) | {"paragraph_id": paragraph.id}
 
-    def _about(self, case):
+    def _application_arguments(self, case):
         return {"actor": self.actor, "application_id": case.application_id}
 
     def _read(self, paragraph):
@@ -281,7 +286,7 @@ class Office:
             ruling = find_matter(self.session, case.case_id).build_ruling(verdict, {})
             return case.proposal if percent else model.REJECTED, ruling
         grant, values = self._choose(case, percent)
-        return grant, board.ruling(self.session, self.get_application(case), **values)
+        return grant, board.build_ruling(self.session, self.get_application(case), **values)
 
     # Before the meeting
 
@@ -320,7 +325,7 @@ class Office:
     @action(40, cases(is_waiting))
     def place(self, case, **which):
         meeting = self._find_meeting(**which)
-        put_on_agenda(self.session, meeting_id=meeting.id, **self._about(case))
+        put_on_agenda(self.session, meeting_id=meeting.id, **self._application_arguments(case))
         meeting.proposals[case] = case.proposal
 
     @action(3, cases(lambda o, case: case.proposal and is_pending(o, case)), another=BOOLEANS)
@@ -382,7 +387,7 @@ class Office:
             kind=ItemKind.DECISION,
             case_id=case.case_id,
             clauses=["underrätta sökanden"],
-            **self._at(self._find_meeting(decides=decides)),
+            **self._meeting_arguments(self._find_meeting(decides=decides)),
         )
 
     def _list_queued(self):
@@ -391,7 +396,9 @@ class Office:
 
     @action(4, _list_queued)
     def take_up(self, queued):
-        waiting.take_up_matter(self.session, waiting_id=queued.id, **self._at(self._find_meeting()))
+        waiting.take_up_matter(
+            self.session, waiting_id=queued.id, **self._meeting_arguments(self._find_meeting())
+        )
 
     @action(30, meetings_in("planned", "drafting"))
     def send(self, meeting):
@@ -403,17 +410,23 @@ class Office:
         if day > clock.today() and day not in {other.day for other in self.meetings}:
             same = {name: getattr(row, name) for name in ("starts_at", "ends_at", "place")}
             planning.edit_meeting(
-                self.session, version=row.version_id, held_on=day, **same, **self._at(meeting)
+                self.session,
+                version=row.version_id,
+                held_on=day,
+                **same,
+                **self._meeting_arguments(meeting),
             )
             meeting.day = day
 
     @action(3, meetings_in(*BEFORE_OPENING))
     def cancel_meeting(self, meeting):
-        summoning.cancel_meeting(self.session, reason="Snöoväder", **self._at(meeting))
+        summoning.cancel_meeting(
+            self.session, reason="Snöoväder", **self._meeting_arguments(meeting)
+        )
 
     @action(4, meetings_in("cancelled"))
     def reinstate_meeting(self, meeting):
-        planning.reinstate_meeting(self.session, **self._at(meeting))
+        planning.reinstate_meeting(self.session, **self._meeting_arguments(meeting))
 
     def _list_items(self):
         ahead = {meeting.id: meeting for meeting in meetings_in(*BEFORE_OPENING)(self)}
@@ -429,7 +442,7 @@ class Office:
     def remove_item(self, target):
         meeting, case, item = target
         proposed = meeting.proposals[case] if item.ruling else None
-        agenda.remove_item(self.session, item_id=item.id, **self._at(meeting))
+        agenda.remove_item(self.session, item_id=item.id, **self._meeting_arguments(meeting))
         self.session.flush()
         entry = agenda_queries.list_removal_entries(self.session, meeting.id)[0]
         meeting.removed.append((entry.id, case, proposed))
@@ -437,14 +450,16 @@ class Office:
     @action(15, meetings_in(*BEFORE_OPENING, where=lambda meeting: meeting.removed))
     def put_back_item(self, meeting):
         entry_id, case, proposed = meeting.removed.pop()
-        restoring.restore_removed(self.session, entry_id=entry_id, **self._at(meeting))
+        restoring.restore_removed(
+            self.session, entry_id=entry_id, **self._meeting_arguments(meeting)
+        )
         if proposed:
             meeting.proposals[case] = proposed
 
     @action(30, meetings_in("summoned"))
     def hold(self, meeting):
         """Open the meeting and get through its standing items."""
-        session, world, at = self.session, self.world, self._at(meeting)
+        session, world, at = self.session, self.world, self._meeting_arguments(meeting)
         self.test_clock.stop(f"{max(meeting.day, clock.today())}T17:00")
         open_meeting(session, **at)
         people = {p.person_id: p.id for p in minutes.load_minutes(session, meeting.id).attendees}
@@ -477,7 +492,9 @@ class Office:
         self._enter(paragraph, *self._build_ruling(paragraph.case, percent))
 
     def _enter(self, paragraph, grant, ruling):
-        minutes_services.set_ruling(self.session, ruling=ruling, **self._in(paragraph))
+        minutes_services.set_ruling(
+            self.session, ruling=ruling, **self._paragraph_arguments(paragraph)
+        )
         paragraph.enter(grant)
 
     @action(30, open_paragraphs(lambda p: not (p.entered or p.answers)), percent=PERCENTS)
@@ -487,21 +504,25 @@ class Office:
     @action(4, open_paragraphs())
     def add_free_clause(self, paragraph):
         clause = f"beloppet dock ska vara högst {len(self.script)} kr"
-        decisions.add_clause(self.session, clause=clause, **self._in(paragraph))
+        decisions.add_clause(self.session, clause=clause, **self._paragraph_arguments(paragraph))
 
     @action(2, paragraphs(lambda paragraph: paragraph.is_open))
     def confirm(self, paragraph):
-        minutes_services.confirm_text(self.session, **self._in(paragraph))
+        minutes_services.confirm_text(self.session, **self._paragraph_arguments(paragraph))
 
     @action(3, open_paragraphs())
     def assign(self, paragraph):
-        what, person_id = f"utreda fråga {len(self.script)}", self.world.director.person_id
+        task, person_id = f"utreda fråga {len(self.script)}", self.world.director.person_id
         due_on = paragraph.meeting.day + timedelta(days=30 + len(self.script))
         row = assignments.give_commission(
-            self.session, what=what, person_id=person_id, due_on=due_on, **self._in(paragraph)
+            self.session,
+            what=task,
+            person_id=person_id,
+            due_on=due_on,
+            **self._paragraph_arguments(paragraph),
         )
         self.session.flush()
-        paragraph.assignments[row.id] = (what, person_id, due_on)
+        paragraph.assignments[row.id] = (task, person_id, due_on)
 
     @action(2, open_paragraphs(lambda paragraph: paragraph.assignments))
     def take_back_assignment(self, paragraph):
@@ -527,7 +548,9 @@ class Office:
         elif kind != "rejection":
             keys = (RULING_KEY,) if kind == "tabling of the ruling" else ()
             motion, verdict = replace(motion, keys=keys), model.POSTPONED
-        saved = deliberating.save_motion(self.session, motion=motion, **self._in(paragraph))
+        saved = deliberating.save_motion(
+            self.session, motion=motion, **self._paragraph_arguments(paragraph)
+        )
         paragraph.motions[saved.id] = model.Motion(saved.id, kind, verdict)
 
     def _list_motions(self):
@@ -539,7 +562,7 @@ class Office:
             self.session,
             motion=replace(stored, **changes),
             version=content_version(stored),
-            **self._in(paragraph),
+            **self._paragraph_arguments(paragraph),
         )
 
     @action(
@@ -578,7 +601,7 @@ class Office:
             row = deliberating.save_proposition(
                 self.session,
                 proposition=PropositionFacts(0, winner=winner, loser=loser),
-                **self._in(paragraph),
+                **self._paragraph_arguments(paragraph),
             )
             sides = (side.motion_id or str(side.kind) for side in (winner, loser))
             paragraph.answers.append(model.Answer(row.id, False, *sides))
@@ -607,42 +630,51 @@ class Office:
             for seat, person in enumerate(facts.table.servers(row.place))
         )
         ballot = BallotFacts(0, votes=votes, yes=yes, no=no)
-        saved = deliberating.save_ballot(self.session, ballot=ballot, **self._in(paragraph))
+        saved = deliberating.save_ballot(
+            self.session, ballot=ballot, **self._paragraph_arguments(paragraph)
+        )
         paragraph.answers.append(model.Answer(saved.id, True, *sides))
 
     @action(2, open_paragraphs(lambda p: not p.answers), outcome=("tabled", "referred_back"))
     def table(self, paragraph, outcome):
         outcomes.set_outcome(
-            self.session, outcome=Outcome(outcome), reason="till kansliet", **self._in(paragraph)
+            self.session,
+            outcome=Outcome(outcome),
+            reason="till kansliet",
+            **self._paragraph_arguments(paragraph),
         )
         paragraph.is_tabled, paragraph.is_dropped = True, False
 
     @action(1, open_paragraphs(lambda paragraph: not paragraph.answers))
     def drop(self, paragraph):
-        outcomes.set_outcome(self.session, outcome=Outcome.WITHDRAWN, **self._in(paragraph))
+        outcomes.set_outcome(
+            self.session, outcome=Outcome.WITHDRAWN, **self._paragraph_arguments(paragraph)
+        )
         paragraph.is_tabled, paragraph.is_dropped = False, True
 
     @action(4, open_paragraphs(lambda p: p.answers or p.is_tabled or p.is_dropped))
     def undo(self, paragraph):
         if paragraph.is_tabled or paragraph.is_dropped:
-            outcomes.set_outcome(self.session, outcome=Outcome.NONE, **self._in(paragraph))
+            outcomes.set_outcome(
+                self.session, outcome=Outcome.NONE, **self._paragraph_arguments(paragraph)
+            )
             paragraph.is_tabled = paragraph.is_dropped = False
             return
         last = paragraph.answers[-1]
         part = ActKind.BALLOT if last.is_ballot else ActKind.PROPOSITION
         deliberating.remove_from_paragraph(
-            self.session, part=part, row_id=last.id, **self._in(paragraph)
+            self.session, part=part, row_id=last.id, **self._paragraph_arguments(paragraph)
         )
         paragraph.answers.pop()
 
     # Two writers, who keep their pages open while other things happen
 
-    def _build_address(self, paragraph):
+    def _build_editor_url(self, paragraph):
         return f"/sammantraden/{paragraph.meeting.day}/protokoll/skriv/{paragraph.place}"
 
     @action(6, open_paragraphs(lambda p: not (p.case.is_change or p.case.is_budget)))
     def open_editors(self, paragraph):
-        address = self._build_address(paragraph)
+        address = self._build_editor_url(paragraph)
         for writer in WRITERS:
             form = self.get_writer(writer).get(address, follow_redirects=True).form(address)
             if f"ruling_ore_{YEAR}_0" in form:
@@ -662,7 +694,7 @@ class Office:
         }
         row = self.session.get_one(Paragraph, paragraph.id)
         before = row.ruling
-        self._post(writer, self._build_address(paragraph), form)
+        self._post(writer, self._build_editor_url(paragraph), form)
         if row.ruling != before:
             if not cells.items() <= row.ruling["terms"].items():
                 raise BrokenInvariant([("I9", f"sent {cells}, saved {row.ruling['terms']}")])
@@ -680,14 +712,18 @@ class Office:
     @action(8, _list_ballots)
     def open_ballot_forms(self, target):
         paragraph, answer = target
-        address = f"{self._build_address(paragraph)}/omrostning/{answer.id}"
+        address = f"{self._build_editor_url(paragraph)}/omrostning/{answer.id}"
         for writer in () if paragraph.is_void(answer) else WRITERS:
             form = self.get_writer(writer).get(address).form()
             self.ballot_forms[writer] = (paragraph, answer, address, form)
 
     def _list_ballot_writers(self):
         ballots = [answer for _, answer in self._list_ballots()]
-        return [w for w, held in self.ballot_forms.items() if any(held[1] is b for b in ballots)]
+        return [
+            w
+            for w, open_form in self.ballot_forms.items()
+            if any(open_form[1] is b for b in ballots)
+        ]
 
     @action(25, _list_ballot_writers)
     def reverse_ballot(self, writer):
@@ -721,7 +757,9 @@ class Office:
     @action(14, meetings_in(*WRITING, where=lambda meeting: not meeting.is_blocked))
     def lock(self, meeting):
         meeting.is_blocked = True
-        freezing.freeze_minutes(self.session, without_unsaved=True, **self._at(meeting))
+        freezing.freeze_minutes(
+            self.session, without_unsaved=True, **self._meeting_arguments(meeting)
+        )
         meeting.is_blocked = False
 
     @action(50, meetings_in(*WRITING, where=lambda meeting: meeting.is_blocked), yes=BOOLEANS)
@@ -759,7 +797,9 @@ class Office:
 
     @action(4, meetings_in("frozen"))
     def unlock(self, meeting):
-        freezing.unlock_minutes(self.session, reason="Ett skrivfel", **self._at(meeting))
+        freezing.unlock_minutes(
+            self.session, reason="Ett skrivfel", **self._meeting_arguments(meeting)
+        )
 
     def _sign(self, meeting, paragraph_id=None):
         version = minutes.find_current_version(self.session, meeting.id, paragraph_id)
@@ -775,14 +815,16 @@ class Office:
 
     @action(5, open_paragraphs())
     def lock_at_once(self, paragraph):
-        freezing.declare_immediate(self.session, **self._in(paragraph))
+        freezing.declare_immediate(self.session, **self._paragraph_arguments(paragraph))
         self.confirm(paragraph)
-        freezing.freeze_immediate(self.session, **self._in(paragraph))
+        freezing.freeze_immediate(self.session, **self._paragraph_arguments(paragraph))
         paragraph.at_once = "locked"
 
     @action(8, paragraphs(lambda paragraph: paragraph.at_once == "locked"))
     def unlock_at_once(self, paragraph):
-        freezing.unlock_immediate(self.session, reason="Ett skrivfel", **self._in(paragraph))
+        freezing.unlock_immediate(
+            self.session, reason="Ett skrivfel", **self._paragraph_arguments(paragraph)
+        )
         paragraph.at_once = ""
 
     @action(40, paragraphs(lambda paragraph: paragraph.at_once == "locked"))
@@ -795,25 +837,25 @@ class Office:
     @action(9, paragraphs(lambda p: p.is_signed and isinstance(p.verdict, Grant)), percent=PERCENTS)
     def correct(self, paragraph, percent):
         grant, ruling = self._build_ruling(paragraph.case, percent)
-        arguments = self._at(paragraph.meeting) | {
+        arguments = self._meeting_arguments(paragraph.meeting) | {
             "number": self.session.get_one(Paragraph, paragraph.id).number,
             "wanted": CorrectionRequest("", "", "Fel belopp", ruling),
         }
         sha256 = corrections.prepare_correction(self.session, **arguments).sha256
-        proof = strong(self.session, self.world.director, PASSWORD)
+        proof = build_signing_credentials(self.session, self.world.director, PASSWORD)
         corrections.sign_correction(self.session, sha256=sha256, strong=proof, **arguments)
         paragraph.corrected = grant
 
     @action(3, cases(lambda office, case: not is_pending(office, case)))
     def send_letter(self, case):
-        letters.send_letter(self.session, **self._about(case))
+        letters.send_letter(self.session, **self._application_arguments(case))
 
     def _lacks_agreement(self, case):
         return is_granted(self, case) and has_agreement(self, case, None, AgreementState.DRAFT)
 
     @action(40, cases(_lacks_agreement))
     def offer_agreement(self, case):
-        session, about = self.session, self._about(case)
+        session, about = self.session, self._application_arguments(case)
         row = agreement_queries.find_agreement(session, case.application_id)
         row = row or agreements.begin_agreement(session, **about)
         terms = replace(agreements.read_terms(row), our_signatory="Maj Ek")
@@ -829,7 +871,7 @@ class Office:
             signed_by=SignedBy.ON_PAPER,
             filename="sida.pdf",
             content=PDF,
-            **self._about(case),
+            **self._application_arguments(case),
         )
         case.is_agreed = True
 
@@ -846,12 +888,12 @@ class Office:
             return
         kronor = find_in_effect(self.paragraphs, case)[1].first_year // KR + 50_000
         parts = {"change": {"reason": "Fler deltagare."}, "amounts": {f"ore_{YEAR}_1": str(kronor)}}
-        for part, typed in parts.items():
+        for part, entered in parts.items():
             address = f"/ansokningar/{change.id}/del/{part}"
-            shown = {
+            prefilled = {
                 i.get("name"): i.get("value", "") for i in owner.get(address).tree.iter("input")
             }
-            owner.post(address, data=shown | typed)
+            owner.post(address, data=prefilled | entered)
         page = owner.post(f"/ansokningar/{change.id}/skicka-in", data={"confirmed": "y"})
         assert page.status_code < 500
         if change.state is ApplicationState.DRAFT:
@@ -875,7 +917,7 @@ class Office:
     def request(self, _case, percent):
         session, owner = self.session, actor_for(self.applicant)
         ore = self._find_unrequested() * percent // 100
-        asked = RequestContent(
+        request_values = RequestContent(
             {Key("Medfinansiering", YEAR): ore}, "Lön", "Bankgiro", "670-6600", "Bo"
         )
         row = requesting.save_request(
@@ -883,7 +925,7 @@ class Office:
             actor=owner,
             initiative=self.find_initiative(),
             version=0,
-            content_entered=asked,
+            content_entered=request_values,
         )
         requesting.submit_request(session, actor=owner, row=row, version=row.version_id)
         requesting.mark_request_checked(session, actor=self.actor, row=row, version=row.version_id)
@@ -940,7 +982,7 @@ class Office:
             self.previews[writer] = (meeting, meeting.withdrawals, address, form)
 
     def _list_publishers(self):
-        return [writer for writer, held in self.previews.items() if not held[0].is_public]
+        return [writer for writer, preview in self.previews.items() if not preview[0].is_public]
 
     @action(15, _list_publishers)
     def publish(self, writer):

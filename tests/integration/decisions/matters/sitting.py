@@ -12,7 +12,7 @@ from app.meetings.minutes.domain.terms import Severity
 from app.meetings.minutes.services import freezing
 from app.meetings.minutes.services.session import close_meeting
 from tests.factories import board, cycle, immediately
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 KR = 100
 YEARS = (2017, 2018, 2019, 2020)
@@ -26,20 +26,20 @@ def grant(kronor_per_year):
     return {"ruling_verdict": "adopt", **amounts}
 
 
-@kept
+@cached_factory
 def hold(session, world, meeting):
     """Summon, open and close a meeting; every § reads as it was proposed."""
-    board.opened(session, world, meeting)
+    board.summon_and_open(session, world, meeting)
     cycle.read_every_decision(session, world, meeting)
     close_meeting(session, actor=cycle.office(world), meeting=meeting, closed_at=time(14))
     return meeting
 
 
-@kept
+@cached_factory
 def hold_on_application(session, world):
     """Return an application for 600 000 kr, and the meeting where all of it is proposed."""
-    application = board.ready(session, world)
-    return application, hold(session, world, board.placed(session, world, application))
+    application = board.create_ready_application(session, world)
+    return application, hold(session, world, board.place_on_agenda(session, world, application))
 
 
 class Sitting:
@@ -55,7 +55,7 @@ class Sitting:
 
     @property
     def facts(self):
-        return cycle.facts(self.session, self.meeting)
+        return cycle.load_minutes_facts(self.session, self.meeting)
 
     @property
     def paragraph(self):

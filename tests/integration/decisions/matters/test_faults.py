@@ -34,7 +34,7 @@ from tests.integration.decisions.matters.sitting import (
     grant,
     hold,
 )
-from tests.integration.meetings.minutes.exchange_help import emptied
+from tests.integration.meetings.minutes.exchange_help import reset_database
 
 LOWERED = "beloppet ändras till 200 000 kr"
 TO_SIGN = "uppdra till förbundschefen att teckna överenskommelsen"
@@ -72,11 +72,11 @@ def test_an_added_clause_stops_the_lock_until_its_amount_is_in_the_ruling(
     lines = payments.get_account(db_session, initiative).lines
     assert [line.left for line in lines] == [50_000 * KR] * 4
     giro = payments.load_payee(db_session, initiative).giros[0].split()
-    asked = RequestContent({lines[0].key: 70_000 * KR}, "Löner", *giro, "Gunvor Hedlund")
+    request = RequestContent({lines[0].key: 70_000 * KR}, "Löner", *giro, "Gunvor Hedlund")
     actor = cycle.office(world)
     with pytest.raises(DomainError, match="over_line"):
         requesting.save_request(
-            db_session, actor=actor, initiative=initiative, version=0, content_entered=asked
+            db_session, actor=actor, initiative=initiative, version=0, content_entered=request
         )
 
 
@@ -166,9 +166,11 @@ def test_the_signers_see_the_confirmation_which_lapses_when_the_decision_changes
     assert f"{answer.name} har bekräftat: {answer.statement}." in page.words
 
 
-def test_as_proposed_is_one_press(db_session, world, office):
-    application = board.ready(db_session, world)
-    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
+def test_deciding_as_proposed_takes_one_click(db_session, world, office):
+    application = board.create_ready_application(db_session, world)
+    meeting = board.summon_and_open(
+        db_session, world, board.place_on_agenda(db_session, world, application)
+    )
     sitting = Sitting(db_session, world, office, meeting, application.case_id)
     assert (
         office.get(sitting.editor, follow_redirects=True).tree.find(
@@ -188,9 +190,9 @@ def test_as_proposed_is_one_press(db_session, world, office):
 
 
 def test_as_proposed_grants_what_the_summons_said(db_session, world, office):
-    application = board.ready(db_session, world)
+    application = board.create_ready_application(db_session, world)
     board.propose(db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF)
-    meeting = board.placed(db_session, world, application)
+    meeting = board.place_on_agenda(db_session, world, application)
     send_summons(db_session, world, meeting)
     board.propose(db_session, world, application)
     cycle.hold(db_session, world, meeting)
@@ -234,7 +236,7 @@ def test_the_clause_of_an_assignment_cannot_be_reworded_or_guessed(db_session, s
     assert assignments.list_commissions(db_session) == []
 
 
-def test_two_who_lower_different_amounts_never_get_both_cuts(world, sitting, as_user):
+def test_concurrent_edits_of_different_amounts_conflict_and_are_not_merged(world, sitting, as_user):
     colleague = as_user(world.administrator)
     stale = colleague.get(sitting.editor, follow_redirects=True).form(sitting.editor)
     sitting.save(ruling_ore_2017_0="50 000")
@@ -248,13 +250,13 @@ def test_two_who_lower_different_amounts_never_get_both_cuts(world, sitting, as_
     assert (terms["ore_2017_0"], terms["ore_2018_0"]) == (150_000 * KR, 50_000 * KR)
 
 
-def test_the_old_decision_page_leads_to_the_paragraph_and_saves_nothing(application, sitting):
+def test_old_decision_page_redirects_to_the_paragraph_and_saves_nothing(application, sitting):
     address, before = f"/ansokningar/{application.id}/beslut", sitting.paragraph
     old_form = {"kind": "reject", "reasons": "Medel saknas.", "version": "0", "do": "save"}
 
-    answers = sitting.office.get(address), sitting.office.post(address, data=old_form)
+    responses = sitting.office.get(address), sitting.office.post(address, data=old_form)
 
-    assert [answer.location for answer in answers] == [f"{sitting.opened}#ruling_verdict"] * 2
+    assert [response.location for response in responses] == [f"{sitting.opened}#ruling_verdict"] * 2
     assert sitting.paragraph == before
     sitting.attest()
     assert sitting.office.get(address).location.startswith(f"{sitting.home}/protokoll#")
@@ -267,10 +269,10 @@ def test_ruling_motion_and_ballot_survive_export_and_import(
     before, day = sitting.paragraph, sitting.meeting.held_on
     content = exchange.export_meeting(db_session, day)
 
-    session = emptied(app, db_session, shared_database)
+    session = reset_database(app, db_session, shared_database)
     meeting = exchange.import_meeting(session, actor=None, content=content)
 
-    facts = cycle.facts(session, meeting)
+    facts = cycle.load_minutes_facts(session, meeting)
     after = facts.at(sitting.place)
     (motion,), (ballot,) = after.deliberation.motions, after.deliberation.ballots
     assert (after.draft, after.clauses) == (before.draft, before.clauses)
@@ -290,8 +292,8 @@ def test_the_agreement_keeps_the_signed_lines_and_conditions(db_session, world, 
         initiative={"ends_on": "2017-12-31"},
         budget={"periods": ["2017"], "costs": costs, "applied": {"2017": 100_000 * KR}},
     )
-    application = board.ready(db_session, world, answers=answers)
-    meeting = hold(db_session, world, board.placed(db_session, world, application))
+    application = board.create_ready_application(db_session, world, answers=answers)
+    meeting = hold(db_session, world, board.place_on_agenda(db_session, world, application))
     sitting = Sitting(db_session, world, office, meeting, application.case_id)
     sitting.save(ruling_conditions="Kommunen står för lokalen.")
     sitting.attest()

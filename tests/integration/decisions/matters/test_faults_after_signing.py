@@ -25,14 +25,14 @@ from tests.factories import board, cycle, earlier_release
 from tests.factories.meetings import create_meeting
 from tests.factories.people import PASSWORD, create_body, create_seat
 from tests.integration.decisions.matters.sitting import KR, Sitting, grant, hold
-from tests.support.kept import kept
-from tests.support.second_factor import strong
+from tests.support.kept import cached_factory
+from tests.support.second_factor import build_signing_credentials
 
 PREPARED_ON, HELD_ON, NEXT = date(2017, 2, 17), date(2017, 2, 24), date(2017, 3, 24)
 REJECT = {"ruling_verdict": "reject", "ruling_reasons": "Ramen är förbrukad."}
 
 
-def plain(text):
+def normalize_spaces(text):
     return text.replace("\xa0", " ")
 
 
@@ -41,14 +41,14 @@ def send_letter(session, world, application):
     return letter.file_version.data
 
 
-@kept
+@cached_factory
 def plan_presidium(session, world):
     """Return a proposed application, and the meetings of the presidium and of the board."""
     presidium = create_body(session, "Presidiet", BodyKind.PRESIDIUM)
     roles = (Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR)
     for user, role in zip(world.board_users, roles, strict=False):
         create_seat(session, user.person, role, body=presidium)
-    application = board.ready(session, world)
+    application = board.create_ready_application(session, world)
     board.propose(session, world, application)
     preparing = create_meeting(session, world, body_id=presidium.id, held_on=PREPARED_ON)
     return application, preparing, create_meeting(session, world)
@@ -98,12 +98,14 @@ def test_the_presidium_decides_what_is_delegated_to_it(db_session, world, as_use
 def test_an_item_is_not_put_back_while_another_meeting_has_the_application(
     db_session, world, office
 ):
-    application = board.ready(db_session, world)
-    first = board.placed(db_session, world, application)
+    application = board.create_ready_application(db_session, world)
+    first = board.place_on_agenda(db_session, world, application)
     where = {"meeting_id": first.id, "case_id": application.case_id}
     item = agenda_queries.find_item_about_case(db_session, **where)
     agenda.remove_item(db_session, actor=cycle.office(world), meeting=first, item_id=item.id)
-    board.placed(db_session, world, application, create_meeting(db_session, world, held_on=NEXT))
+    board.place_on_agenda(
+        db_session, world, application, create_meeting(db_session, world, held_on=NEXT)
+    )
     (entry,) = list_removal_entries(db_session, first.id)
 
     page = office.post(f"/sammantraden/{HELD_ON}/borttaget/{entry.id}", follow_redirects=True)
@@ -129,10 +131,10 @@ def hold_with_review(session, world, meeting, application):
 @pytest.mark.parametrize("day", [HELD_ON, NEXT])
 def test_a_later_paragraph_revokes_the_grant(db_session, world, as_user, day):
     if day == HELD_ON:
-        application = board.ready(db_session, world)
-        meeting = board.placed(db_session, world, application)
+        application = board.create_ready_application(db_session, world)
+        meeting = board.place_on_agenda(db_session, world, application)
     else:
-        application = board.decided(db_session, world)
+        application = board.create_decided_application(db_session, world)
         meeting = create_meeting(db_session, world, held_on=day)
     hold_with_review(db_session, world, meeting, application)
     sitting = Sitting(db_session, world, as_user(world.director), meeting, application.case_id)
@@ -160,37 +162,37 @@ def test_a_later_paragraph_starts_from_the_grant_in_effect(db_session, world, as
 
 @pytest.fixture
 def granted(db_session, world):
-    return board.decided(db_session, world)
+    return board.create_decided_application(db_session, world)
 
 
-def correction_address(application):
+def build_correction_url(application):
     return f"/sammantraden/{HELD_ON}/paragraf/{application.paragraph_label.split()[-1]}/ratta"
 
 
 def test_a_corrected_amount_reaches_grant_letter_agreement_and_public_page(
     db_session, world, granted, office, new_client
 ):
-    address = correction_address(granted)
+    address = build_correction_url(granted)
     form = office.get(address).form() | {"ruling_ore_2017_0": "50 000", "reason": "Räknefel."}
     signing = office.post(address, data=form).form(f"{address}/underteckna")
-    credentials = strong(db_session, world.director, PASSWORD)
+    credentials = build_signing_credentials(db_session, world.director, PASSWORD)
 
     assert office.post(f"{address}/underteckna", data=signing | credentials).status_code == 303
 
     assert granted.granted_ore == 500_000 * KR
-    assert plain(send_letter(db_session, world, granted)["summa"]) == "500 000 kr"
+    assert normalize_spaces(send_letter(db_session, world, granted)["summa"]) == "500 000 kr"
     where = {"actor": cycle.office(world), "application_id": granted.id}
     draft = agreements.begin_agreement(db_session, **where)
     terms = replace(agreements.read_terms(draft), our_signatory="Maj Lindell")
     agreements.save_agreement(db_session, version=draft.version_id, terms=terms, **where)
     agreement = agreements.offer_agreement(db_session, **where)
-    assert plain(agreement.file_version.data["beviljat"]) == "500 000 kr"
+    assert normalize_spaces(agreement.file_version.data["beviljat"]) == "500 000 kr"
     assert "Beviljat belopp 500 000 kr" in new_client().get("/beviljade-insatser").words
     assert list_violations(db_session) == []
 
 
 def test_the_amount_cannot_be_corrected_as_text(granted, office):
-    address = correction_address(granted)
+    address = build_correction_url(granted)
     texts = {"was": "600 000", "should_be": "500 000", "reason": "Räknefel.", "leaves_ruling": "y"}
 
     refused = office.post(address, data=office.get(address).form() | texts)
@@ -201,7 +203,7 @@ def test_the_amount_cannot_be_corrected_as_text(granted, office):
 
 
 def test_a_misspelt_name_in_the_ruling_can_be_corrected_as_text(granted, office):
-    address = correction_address(granted)
+    address = build_correction_url(granted)
     texts = {"was": granted.organisation, "should_be": "Rätt stavat", "reason": "Stavfel."}
     typed = office.get(address).form() | texts
 
@@ -210,11 +212,13 @@ def test_a_misspelt_name_in_the_ruling_can_be_corrected_as_text(granted, office)
     assert granted.granted_ore == 600_000 * KR
 
 
-@kept
+@cached_factory
 def sign_as_text(session, world):
     """Return an application whose § an earlier release locked in the secretary's own words."""
-    application = board.ready(session, world)
-    meeting = board.opened(session, world, board.placed(session, world, application))
+    application = board.create_ready_application(session, world)
+    meeting = board.summon_and_open(
+        session, world, board.place_on_agenda(session, world, application)
+    )
     earlier_release.attest_as_text(session, world, meeting, application.case_id, ["avslå ansökan"])
     return application
 

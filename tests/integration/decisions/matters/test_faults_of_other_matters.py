@@ -20,13 +20,13 @@ from app.reporting.annual_report.services import adopting as document_adopting
 from tests.factories import cycle, immediately, year_documents
 from tests.factories.meetings import create_meeting
 from tests.integration.decisions.matters.sitting import KR, Sitting, hold
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 BUDGET = "/budget/2018/1"
 REFERRAL = {"ruling_verdict": "refer_back", "ruling_reason": "till kansliet för att rätta not 2"}
 
 
-@kept
+@cached_factory
 def hold_on_budget(session, world):
     """Return a budget with a frame of 5 000 000 kr, and the meeting where it is proposed."""
     actor, meeting = cycle.office(world), create_meeting(session, world)
@@ -80,20 +80,23 @@ def test_a_budget_is_referred_back_by_its_ruling_and_not_by_words(db_session, on
     assert (budget.state, frames.find_frame(db_session, 2018)) == (BudgetState.DRAFT, None)
 
 
-def test_the_old_buttons_of_a_budget_lead_to_the_paragraph(on_budget):
+def test_old_budget_buttons_redirect_to_the_paragraph(on_budget):
     budget, sitting = on_budget
 
-    answers = [
+    responses = [
         sitting.office.post(BUDGET, data={"do": do}) for do in ("faststall", "faststall-inte")
     ]
 
-    assert [answer.location for answer in answers] == [f"{sitting.opened}#ruling_verdict"] * 2
+    assert [response.location for response in responses] == [f"{sitting.opened}#ruling_verdict"] * 2
     assert budget.state is BudgetState.PROPOSED
 
 
-@kept
+@cached_factory
 def hold_on_report(session, world):
-    report, meeting = year_documents.frozen(session, world), create_meeting(session, world)
+    report, meeting = (
+        year_documents.create_frozen_report(session, world),
+        create_meeting(session, world),
+    )
     where = {"document_id": report.id, "meeting_id": meeting.id}
     document_adopting.place_on_agenda(session, actor=cycle.office(world), **where)
     return report, hold(session, world, meeting)
@@ -116,15 +119,15 @@ def test_an_annual_report_is_referred_back_by_its_ruling_and_not_by_words(
     assert (report.state, report.adopted_on) == (DocumentState.DRAFTING, None)
 
 
-@kept
+@cached_factory
 def hold_on_assignment(session, world):
     """Return an assignment that is due, and the meeting where it is to be reported."""
-    actor, first = cycle.office(world), cycle.drafted(session, world)
+    actor, first = cycle.office(world), cycle.create_closed_meeting(session, world)
     assignment = assigning.give_commission(
         session,
         actor=actor,
         meeting=first,
-        paragraph_id=immediately.the_paragraph(session, first).id,
+        paragraph_id=immediately.get_case_paragraph(session, first).id,
         what="ta fram en plan",
         to_words="kansliet",
         due_on=date(2017, 2, 20),

@@ -96,7 +96,7 @@ def test_the_invariants_hold_after_every_action(db_session, clock, new_client, c
     runs, given_seed = os.environ.get("MACHINE_RUNS"), os.environ.get("MACHINE_SEED")
     machine_seed = int(given_seed or (secrets.randbelow(10**6) if runs else SEED))
     association, offices = create_association(db_session), []
-    kept.forget()
+    kept.invalidate_history()
 
     def get_connection():
         db_session.rollback()
@@ -210,7 +210,7 @@ PLANTED = [
 @pytest.mark.parametrize(("name", "fault", "script"), PLANTED, ids=[row[0] for row in PLANTED])
 def test_a_planted_fault_breaks_its_invariant(db_session, clock, new_client, name, fault, script):
     office = Office(db_session, new_client, clock, create_association(db_session))
-    kept.forget()
+    kept.invalidate_history()
 
     def play_and_check():
         play(office, script)
@@ -225,10 +225,10 @@ def test_a_planted_fault_breaks_its_invariant(db_session, clock, new_client, nam
     assert broken.value.names == {name}
 
 
-def test_what_a_locked_ruling_rests_on_waits_for_the_signatures(db_session, clock, new_client):
+def test_locked_ruling_blocks_conflicting_changes_until_it_is_signed(db_session, clock, new_client):
     """Each of these would leave the later § signed but without effect."""
     office = Office(db_session, new_client, clock, create_association(db_session))
-    kept.forget()
+    kept.invalidate_history()
     play(office, [*SIGNED, "offer_agreement", *REVOKED[:-1]])
     assert office.do("sign_agreement") == "decision.awaits_signatures"
     assert office.do("correct", percent=40) == "decision.awaits_signatures"

@@ -25,11 +25,11 @@ BOARD = "/sammantraden/2016-11-18/anslag"
 QUESTION = (
     "Svara på om anslaget visades på Digital anslagstavla för protokollet från den 18 november 2016"
 )
-ASKED = "Visades anslaget under den tiden?"
+FORM_LABEL = "Visades anslaget under den tiden?"
 
 
 @pytest.fixture(autouse=True)
-def nobody_has_looked(app):
+def reset_board_monitor(app):
     """Reset the board's monitoring state left by other tests, as a server start does."""
     public.init_app(app)
 
@@ -37,31 +37,36 @@ def nobody_has_looked(app):
 @pytest.fixture
 def posted(db_session, world):
     """A meeting whose notice went up on the Monday at 14.00, seen until 17.00."""
-    meeting, _ = cycle.attested(db_session, world)
-    seen(db_session, cycle.AFTERNOON, cycle.AFTERNOON + timedelta(hours=3))
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    add_watch_span(db_session, cycle.AFTERNOON, cycle.AFTERNOON + timedelta(hours=3))
     return meeting
 
 
-def seen(session, begins, ends):
+def add_watch_span(session, begins, ends):
     session.add(BoardWatch(first_seen_at=begins, last_seen_at=ends, longest_pause=300))
     session.commit()
 
 
-def the_notice(session, meeting):
+def get_latest_posting(session, meeting):
     session.expire_all()
     return queries.list_meeting_postings(session, meeting.id)[-1]
 
 
-def work(app, session):
+def run_worker_round(app, session):
     session.commit()
     settings = app.extensions["settings"]
     worker.run_round(settings, FolderMailer(settings.storage_dir / "mail"))
 
 
-def asked_of(app, session, actor):
+def list_notice_tasks(app, session, actor):
     with app.test_request_context():
-        found = tasks(session, actor, kernel_clock.today())
-        return [(t.text, t.rule) for some in found for t in some if "anslag" in t.text.lower()]
+        answers = tasks(session, actor, kernel_clock.today())
+        return [
+            (task.text, task.rule)
+            for answer in answers
+            for task in answer
+            if "anslag" in task.text.lower()
+        ]
 
 
 def test_rule_k20_a_worker_whose_clock_is_ahead_changes_nothing(
@@ -69,37 +74,37 @@ def test_rule_k20_a_worker_whose_clock_is_ahead_changes_nothing(
 ):
     before = clock.stop("2016-11-21T17:00")
     clock.move(hours=14)
-    work(app, db_session)
+    run_worker_round(app, db_session)
     clock.stop("2016-12-20T08:00")
-    work(app, db_session)
+    run_worker_round(app, db_session)
     clock.stop(before)
 
-    assert the_notice(db_session, posted).broken_at is None
-    assert the_notice(db_session, posted).taken_down_at is None
-    assert asked_of(app, db_session, cycle.office(world)) == []
+    assert get_latest_posting(db_session, posted).broken_at is None
+    assert get_latest_posting(db_session, posted).taken_down_at is None
+    assert list_notice_tasks(app, db_session, cycle.office(world)) == []
     assert "är justerat" in client.get("/anslagstavla").words
 
 
 def test_rule_k20_a_worker_that_was_down_for_days_finds_what_the_web_has_noted(
     app, db_session, world, posted, clock
 ):
-    seen(db_session, clock.stop("2016-11-21T17:05"), clock.stop("2016-11-28T08:00"))
+    add_watch_span(db_session, clock.stop("2016-11-21T17:05"), clock.stop("2016-11-28T08:00"))
 
-    work(app, db_session)
+    run_worker_round(app, db_session)
 
-    assert the_notice(db_session, posted).broken_at is None
-    assert asked_of(app, db_session, cycle.office(world)) == []
+    assert get_latest_posting(db_session, posted).broken_at is None
+    assert list_notice_tasks(app, db_session, cycle.office(world)) == []
 
 
-def test_rule_k20_the_office_is_asked_and_the_public_reads_nothing_of_it(
+def test_rule_k20_display_gap_is_shown_to_the_office_but_not_the_public(
     app, db_session, world, posted, clock, as_user, client
 ):
     clock.stop("2016-11-22T04:00")
-    assert asked_of(app, db_session, cycle.office(world)) == []
+    assert list_notice_tasks(app, db_session, cycle.office(world)) == []
     clock.stop("2016-11-23T09:00")
-    work(app, db_session)
+    run_worker_round(app, db_session)
 
-    assert asked_of(app, db_session, cycle.office(world)) == [
+    assert list_notice_tasks(app, db_session, cycle.office(world)) == [
         (
             QUESTION,
             "inte sett mellan 2016-11-21 kl. 17.00 och 2016-11-23 kl. 09.00",
@@ -108,22 +113,22 @@ def test_rule_k20_the_office_is_asked_and_the_public_reads_nothing_of_it(
     assert "Svara på om anslaget på Digital anslagstavla visades hela tiden" in (
         as_user(world.director).get("/sammantraden/2016-11-18").words
     )
-    assert ASKED in as_user(world.director).get(BOARD).words
+    assert FORM_LABEL in as_user(world.director).get(BOARD).words
     auditor = as_user(world.auditor).get(BOARD).words
-    assert ASKED not in auditor
+    assert FORM_LABEL not in auditor
     assert "vet inte om anslaget visades" in auditor
     for page in ("/anslagstavla", "/anslagstavla/flode.xml"):
         assert "inte har visats" not in client.get(page).text
         assert "inte visats" not in client.get(page).text
 
 
-def test_rule_k20_a_notice_that_somebody_answers_for_counts_and_its_proof_says_who(
+def test_rule_k20_vouched_notice_counts_and_its_proof_names_the_voucher(
     app, db_session, world, posted, clock, as_user
 ):
-    seen(db_session, clock.stop("2016-11-23T09:00"), clock.stop("2016-12-12T23:55"))
+    add_watch_span(db_session, clock.stop("2016-11-23T09:00"), clock.stop("2016-12-12T23:55"))
     clock.stop("2016-12-13T00:05")
-    work(app, db_session)
-    notice = the_notice(db_session, posted)
+    run_worker_round(app, db_session)
+    notice = get_latest_posting(db_session, posted)
     assert notice.taken_down_at is None  # it waits for the answer
 
     browser = as_user(world.director)
@@ -133,12 +138,12 @@ def test_rule_k20_a_notice_that_somebody_answers_for_counts_and_its_proof_says_w
         f"{BOARD}/{notice.id}/visades", data={name: "visades"}, follow_redirects=True
     )
     assert "Överklagandetiden gäller" in answered.words
-    assert ASKED not in answered.words
+    assert FORM_LABEL not in answered.words
     again = browser.post(f"{BOARD}/{notice.id}/visades", data={name: "visades-inte"})
     assert "redan besvarad" in again.words
-    work(app, db_session)
+    run_worker_round(app, db_session)
 
-    notice = the_notice(db_session, posted)
+    notice = get_latest_posting(db_session, posted)
     assert notice.broken_at is None
     assert notice.closing_proof.data["visning"][-1] == (
         f"{world.director.person.name} har den 13 december 2016 intygat att anslaget visades "
@@ -147,11 +152,9 @@ def test_rule_k20_a_notice_that_somebody_answers_for_counts_and_its_proof_says_w
     assert notice.minutes_version.meeting.state is MeetingState.FINAL
 
 
-def test_rule_k20_a_notice_that_was_not_shown_is_put_up_anew_by_the_answer(
-    db_session, world, posted, clock, as_user
-):
+def test_rule_k20_answering_not_shown_reposts_the_notice(db_session, world, posted, clock, as_user):
     clock.stop("2016-11-23T09:00")
-    first = the_notice(db_session, posted)
+    first = get_latest_posting(db_session, posted)
 
     page = as_user(world.director).post(
         f"{BOARD}/{first.id}/visades",
@@ -160,15 +163,15 @@ def test_rule_k20_a_notice_that_was_not_shown_is_put_up_anew_by_the_answer(
     )
 
     assert "med en ny överklagandetid" in page.words
-    second = the_notice(db_session, posted)
+    second = get_latest_posting(db_session, posted)
     db_session.refresh(first)
     assert first.broken_at == first.taken_down_at == kernel_clock.now()
     assert (second.posted_on, second.last_day) == (date(2016, 11, 23), date(2016, 12, 14))
 
 
-def test_rule_k20_the_tolerance_is_the_associations_own(db_session, world, posted, clock):
+def test_rule_k20_gap_tolerance_is_a_setting(db_session, world, posted, clock):
     clock.stop("2016-11-23T09:00")
-    notice = the_notice(db_session, posted)
+    notice = get_latest_posting(db_session, posted)
     assert services.map_unanswered_gaps(db_session, [notice])
 
     now = kernel_clock.now()
@@ -182,17 +185,17 @@ def test_nothing_is_asked_or_taken_down_while_the_clock_has_just_jumped(
 ):
     monkeypatch.setattr(clock_jumps, "is_steady", lambda: False)
     clock.stop("2016-12-20T09:00")
-    work(app, db_session)
+    run_worker_round(app, db_session)
 
-    assert asked_of(app, db_session, cycle.office(world)) == []
-    assert the_notice(db_session, posted).taken_down_at is None
+    assert list_notice_tasks(app, db_session, cycle.office(world)) == []
+    assert get_latest_posting(db_session, posted).taken_down_at is None
 
 
 @pytest.mark.parametrize("shown", [True, False])
-def test_rule_k20_what_the_first_release_took_for_broken_is_asked_about_too(
+def test_rule_k20_notice_auto_marked_broken_by_release_1_is_asked_about(
     db_session, world, posted, clock, client, shown
 ):
-    marked = the_notice(db_session, posted)
+    marked = get_latest_posting(db_session, posted)
     marked.broken_at = clock.stop("2016-11-22T05:01")
     audit_log.record(
         db_session,
@@ -205,7 +208,7 @@ def test_rule_k20_what_the_first_release_took_for_broken_is_asked_about_too(
     db_session.commit()
     clock.stop("2016-11-24T09:00")
     assert "inte har visats" not in client.get("/anslagstavla").words
-    assert services.map_unanswered_gaps(db_session, [the_notice(db_session, posted)])
+    assert services.map_unanswered_gaps(db_session, [get_latest_posting(db_session, posted)])
 
     services.resolve_display_gaps(
         db_session,
@@ -218,20 +221,20 @@ def test_rule_k20_what_the_first_release_took_for_broken_is_asked_about_too(
 
     (notice,) = queries.list_public_notices(db_session, kernel_clock.today())
     assert notice.posted_on == (date(2016, 11, 21) if shown else date(2016, 11, 24))
-    assert services.map_unanswered_gaps(db_session, [the_notice(db_session, posted)]) == {}
+    assert services.map_unanswered_gaps(db_session, [get_latest_posting(db_session, posted)]) == {}
     assert len(queries.list_meeting_postings(db_session, posted.id)) == (1 if shown else 2)
 
 
-def test_the_office_is_asked_to_look_until_somebody_has_read_the_board(
+def test_unreachable_board_is_a_task_until_a_visitor_has_read_it(
     app, db_session, world, posted, clock, client
 ):
     clock.stop("2016-11-21T17:00")
     get_window().record_probe(failed=True)
-    assert asked_of(app, db_session, cycle.office(world)) == []
+    assert list_notice_tasks(app, db_session, cycle.office(world)) == []
 
     clock.move(minutes=20)
     get_window().record_probe(failed=True)
-    assert asked_of(app, db_session, cycle.office(world)) == [
+    assert list_notice_tasks(app, db_session, cycle.office(world)) == [
         (
             (
                 "Kontrollera att anslagstavlan kan läsas på "
@@ -244,65 +247,69 @@ def test_the_office_is_asked_to_look_until_somebody_has_read_the_board(
     client.get("/anslagstavla")
     clock.move(hours=2)
     get_window().record_probe(failed=True)
-    assert asked_of(app, db_session, cycle.office(world)) == []
+    assert list_notice_tasks(app, db_session, cycle.office(world)) == []
 
 
-def letters(session):
+def list_warning_emails(session):
     session.expire_all()
-    found = messages_about(session, subject_type="notice_board", subject_id=1)
-    return [(one.recipient, one.body) for one in found]
+    messages = messages_about(session, subject_type="notice_board", subject_id=1)
+    return [(message.recipient, message.body) for message in messages]
 
 
-def test_the_office_gets_one_letter_within_the_hour_when_nobody_sees_the_board(
+def test_office_gets_one_email_within_the_hour_when_the_board_is_unseen(
     app, db_session, world, posted, clock, monkeypatch
 ):
     monkeypatch.setattr(clock_jumps, "is_settled", lambda: False)
     clock.stop("2016-11-21T17:50")
-    work(app, db_session)
-    assert letters(db_session) == []  # the worker has just begun, and so may the web have
+    run_worker_round(app, db_session)
+    assert (
+        list_warning_emails(db_session) == []
+    )  # the worker has just begun, and so may the web have
 
     monkeypatch.setattr(clock_jumps, "is_settled", lambda: True)
     clock.stop("2016-11-21T17:40")
-    work(app, db_session)
-    assert letters(db_session) == []
+    run_worker_round(app, db_session)
+    assert list_warning_emails(db_session) == []
 
     clock.stop("2016-11-21T17:50")
-    work(app, db_session)
-    work(app, db_session)
-    told = dict(letters(db_session))
-    assert len(letters(db_session)) == len(told)
-    assert "visas sedan 2016-11-21 kl. 17.00" in told[world.director.person.email]
+    run_worker_round(app, db_session)
+    run_worker_round(app, db_session)
+    bodies_by_recipient = dict(list_warning_emails(db_session))
+    assert len(list_warning_emails(db_session)) == len(bodies_by_recipient)
+    assert "visas sedan 2016-11-21 kl. 17.00" in bodies_by_recipient[world.director.person.email]
 
-    seen(db_session, clock.stop("2016-11-21T19:00"), clock.stop("2016-11-21T19:30"))
+    add_watch_span(db_session, clock.stop("2016-11-21T19:00"), clock.stop("2016-11-21T19:30"))
     clock.stop("2016-11-21T20:30")
-    work(app, db_session)
-    assert len(letters(db_session)) == 2 * len(told)
+    run_worker_round(app, db_session)
+    assert len(list_warning_emails(db_session)) == 2 * len(bodies_by_recipient)
 
 
 @pytest.mark.both_databases
 def test_rule_k20_the_time_to_appeal_is_not_over_until_it_is_on_every_board(
     db_session, physical, posted, clock
 ):
-    about = {"actor": None, "meeting_id": posted.id}
-    digital = the_notice(db_session, posted)
+    arguments = {"actor": None, "meeting_id": posted.id}
+    digital = get_latest_posting(db_session, posted)
 
-    def told():
+    def get_last_day():
         (row,) = queries.list_public_appeal_periods(db_session, [posted.id])
         assert queries.get_appeal_period(db_session, digital.minutes_version_id) == row.period
         return row.period.last_day
 
     clock.stop("2016-11-22T12:00")
     services.register_posting(
-        db_session, **about, board_id=physical.id, posted_on=date(2016, 11, 22)
+        db_session, **arguments, board_id=physical.id, posted_on=date(2016, 11, 22)
     )
-    assert told() == date(2016, 12, 12)
+    assert get_last_day() == date(2016, 12, 12)
     clock.stop("2016-12-13T12:00")
-    assert told() == date(2016, 12, 13)
+    assert get_last_day() == date(2016, 12, 13)
 
     clock.stop("2016-12-14T12:00")
-    services.mark_broken(db_session, **about, posting_id=digital.id)
-    assert told() is None
-    services.repost_notice(db_session, **about, posting_id=digital.id, posted_on=date(2016, 12, 14))
-    assert told() == date(2017, 1, 4)
+    services.mark_broken(db_session, **arguments, posting_id=digital.id)
+    assert get_last_day() is None
+    services.repost_notice(
+        db_session, **arguments, posting_id=digital.id, posted_on=date(2016, 12, 14)
+    )
+    assert get_last_day() == date(2017, 1, 4)
     clock.stop("2017-02-01T12:00")
-    assert told() == date(2017, 1, 4)
+    assert get_last_day() == date(2017, 1, 4)

@@ -18,17 +18,17 @@ DAY = "/sammantraden/2016-11-18"
 
 
 @pytest.fixture
-def alone(db_session, world):
+def immediate_paragraph(db_session, world):
     """The meeting, while its minutes are a draft, with § 5 attested at once by its signers."""
-    meeting, version = immediately.attested(db_session, world)
+    meeting, version = immediately.create_attested_paragraph(db_session, world)
     db_session.flush()
     return meeting, version.paragraph_id
 
 
 def test_rule_imm_a_paragraph_attested_at_once_has_its_own_notice_the_same_day(
-    db_session, alone, client
+    db_session, immediate_paragraph, client
 ):
-    meeting, paragraph_id = alone
+    meeting, paragraph_id = immediate_paragraph
 
     (posting,) = queries.list_meeting_postings(db_session, meeting.id)
     assert (posting.paragraphs, posting.last_day) == ("§ 5", date(2016, 12, 12))
@@ -42,10 +42,10 @@ def test_rule_imm_a_paragraph_attested_at_once_has_its_own_notice_the_same_day(
         assert "Paragraf § 5" in words
 
 
-def test_rule_imm_the_minutes_have_their_own_notice_beside_it_and_alone_take_the_meeting_on(
-    db_session, world, alone, clock
+def test_rule_imm_only_the_whole_minutes_notice_advances_the_meeting(
+    db_session, world, immediate_paragraph, clock
 ):
-    meeting, paragraph_id = alone
+    meeting, paragraph_id = immediate_paragraph
     clock.stop("2016-11-23T09:00")
     version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):
@@ -55,49 +55,49 @@ def test_rule_imm_the_minutes_have_their_own_notice_beside_it_and_alone_take_the
     assert meeting.state is MeetingState.POSTED
     assert len(queries.list_postings_about(db_session, meeting.id)) == 1
     services.take_down_due_notices(db_session)
-    (own,) = queries.list_postings_about(db_session, meeting.id, paragraph_id)
-    cycle.watched(db_session, clock.stop("2016-12-13T00:00"))
+    (paragraph_posting,) = queries.list_postings_about(db_session, meeting.id, paragraph_id)
+    cycle.record_board_watch(db_session, clock.stop("2016-12-13T00:00"))
     services.take_down_due_notices(db_session)
 
     db_session.flush()
     db_session.expire_all()
-    assert own.taken_down_at is not None
-    assert own.closing_proof.data["paragrafspann"] == "§ 5"
+    assert paragraph_posting.taken_down_at is not None
+    assert paragraph_posting.closing_proof.data["paragrafspann"] == "§ 5"
     assert meeting.state is MeetingState.POSTED
-    cycle.watched(db_session, clock.stop("2016-12-15T00:00"), clock.move(days=-2))
+    cycle.record_board_watch(db_session, clock.stop("2016-12-15T00:00"), clock.move(days=-2))
     clock.move(days=2)
     services.take_down_due_notices(db_session)
     assert meeting.state is MeetingState.FINAL
 
 
 def test_rule_k19_a_physical_board_waits_for_the_paragraph_from_its_own_attestation(
-    app, db_session, world, physical, alone, as_user, clock
+    app, db_session, world, physical, immediate_paragraph, as_user, clock
 ):
-    meeting, paragraph_id = alone
+    meeting, paragraph_id = immediate_paragraph
     text = (
         "Sätt upp anslaget på Kansliets anslagstavla för den omedelbart justerade § 5 från den "
         "18 november 2016"
     )
 
-    def asked():
+    def map_task_deadlines():
         db_session.commit()
         with app.test_request_context():
-            found = tasks(db_session, cycle.office(world), kernel_clock.today())
-            return {t.text: t.due for answer in found for t in answer}
+            answers = tasks(db_session, cycle.office(world), kernel_clock.today())
+            return {task.text: task.due for answer in answers for task in answer}
 
-    assert asked()[text] == date(2016, 11, 23)
+    assert map_task_deadlines()[text] == date(2016, 11, 23)
     office = as_user(world.director)
     page = office.get(f"{DAY}/anslag")
     assert "§ 5 justerades omedelbart, måndag 21 november 2016" in page.words
     action = f"{DAY}/anslag/tavla/{physical.id}/paragraf/{paragraph_id}"
-    wrong = office.post(
+    early_response = office.post(
         action, data={f"tavla-{physical.id}-paragraf-{paragraph_id}-posted_on": "2016-11-20"}
     )
-    assert wrong.status_code == 422
-    assert "inte ha satts upp före den 2016-11-21" in wrong.words
+    assert early_response.status_code == 422
+    assert "inte ha satts upp före den 2016-11-21" in early_response.words
     office.post(action, data=page.form(action))
 
-    assert text not in asked()
+    assert text not in map_task_deadlines()
     assert queries.list_missing_boards(db_session, meeting.id, paragraph_id) == []
     with pytest.raises(DomainError) as twice:
         services.register_posting(
@@ -112,9 +112,9 @@ def test_rule_k19_a_physical_board_waits_for_the_paragraph_from_its_own_attestat
 
 
 def test_rule_imm_the_meetings_page_tells_the_two_notices_apart(
-    db_session, world, physical, alone, as_user
+    db_session, world, physical, immediate_paragraph, as_user
 ):
-    meeting, _ = alone
+    meeting, _ = immediate_paragraph
     version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)

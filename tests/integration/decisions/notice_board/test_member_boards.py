@@ -36,7 +36,7 @@ def last_day(session, version):
     return queries.get_appeal_period(session, version.id).last_day
 
 
-def requests(outbox):
+def list_posting_requests(outbox):
     return [mail for mail in outbox() if mail.subject_type == "notice_request"]
 
 
@@ -45,16 +45,16 @@ def test_rule_f7_the_appeal_period_runs_from_the_last_members_notice(
     db_session, world, clock, outbox, client, public_address
 ):
     region, alvby, norrsele = create_member_boards(db_session, world)
-    meeting, version = cycle.attested(db_session, world)
-    (own,) = queries.list_meeting_postings(db_session, meeting.id)
+    meeting, version = cycle.create_attested_minutes(db_session, world)
+    (digital_posting,) = queries.list_meeting_postings(db_session, meeting.id)
 
-    mails = requests(outbox)
+    mails = list_posting_requests(outbox)
     assert [mail.recipient for mail in mails] == [
         board.registrar_email for board in (region, alvby, norrsele)
     ]
     assert mails[0].heading.endswith("sätt upp senast 23 november 2016")
     assert "Paragrafer: §§ 1–8\nJusteringsdatum: 2016-11-21" in mails[0].body
-    assert own.proof.data["overklagande_sista_dag"] == domain.LAST_DAY_PENDING
+    assert digital_posting.proof.data["overklagande_sista_dag"] == domain.LAST_DAY_PENDING
 
     clock.stop("2016-11-24T10:00")
     post(db_session, meeting, region, date(2016, 11, 22))
@@ -82,8 +82,8 @@ def test_rule_f7_the_appeal_period_runs_from_the_last_members_notice(
 def test_rule_f7_the_period_never_ends_while_a_member_has_no_board(
     db_session, world, clock, public_address
 ):
-    meeting, version = cycle.attested(db_session, world)
-    cycle.watched(db_session, clock.stop("2017-02-01T10:00"))
+    meeting, version = cycle.create_attested_minutes(db_session, world)
+    cycle.record_board_watch(db_session, clock.stop("2017-02-01T10:00"))
     services.take_down_due_notices(db_session)
 
     assert (last_day(db_session, version), meeting.state) == (None, MeetingState.ATTESTED)
@@ -101,7 +101,7 @@ def test_boards_and_members_that_come_later_leave_earlier_notices_alone(
     db_session, world, public_address
 ):
     postpone_local_members(db_session, world)
-    meeting, version = cycle.attested(db_session, world)
+    meeting, version = cycle.create_attested_minutes(db_session, world)
 
     for member in world.members:
         member.joined_on = None
@@ -117,13 +117,13 @@ def test_boards_and_members_that_come_later_leave_earlier_notices_alone(
 
 def test_rule_k20_a_board_without_a_public_address_starts_no_appeal_period(db_session, world):
     postpone_local_members(db_session, world)
-    meeting, version = cycle.attested(db_session, world)
-    (own,) = queries.list_meeting_postings(db_session, meeting.id)
+    meeting, version = cycle.create_attested_minutes(db_session, world)
+    (digital_posting,) = queries.list_meeting_postings(db_session, meeting.id)
 
-    assert (own.reachable, meeting.state) == (False, MeetingState.ATTESTED)
+    assert (digital_posting.reachable, meeting.state) == (False, MeetingState.ATTESTED)
     assert last_day(db_session, version) is None
-    assert own.proof.data["tavla"]["plats"] == "Ingen publik adress"
-    assert own.proof.data["overklagande_sista_dag"] == domain.LAST_DAY_PENDING
+    assert digital_posting.proof.data["tavla"]["plats"] == "Ingen publik adress"
+    assert digital_posting.proof.data["overklagande_sista_dag"] == domain.LAST_DAY_PENDING
 
     wall = create_notice_board(db_session, "Entrén", digital=False)
     post(db_session, meeting, wall, date(2016, 11, 21))
@@ -136,7 +136,7 @@ def test_the_office_names_a_members_board_sends_the_notice_and_records_the_day(
     with_mail = replace(app.extensions["settings"], smtp_host="127.0.0.1")
     monkeypatch.setitem(app.extensions, "settings", with_mail)
     board = create_notice_board(db_session, "Stadshuset", digital=False)
-    meeting, version = cycle.attested(db_session, world)
+    meeting, version = cycle.create_attested_minutes(db_session, world)
     alvby = world.members[3]
     sign_in(client, world.director)
     question = f"/forbundet/medlemmar/{alvby.id}/anslagstavla"
@@ -152,7 +152,9 @@ def test_the_office_names_a_members_board_sends_the_notice_and_records_the_day(
     day = {f"tavla-{board.id}-posted_on": "2016-11-21"}
     assert client.post(f"{PAGE}/tavla/{board.id}", data=day).status_code == 303
 
-    assert [mail.recipient for mail in requests(outbox)] == ["registrator@alvby.example"]
+    assert [mail.recipient for mail in list_posting_requests(outbox)] == [
+        "registrator@alvby.example"
+    ]
     assert queries.list_members_without_board(db_session, version.id) == [
         world.members[2],
         world.members[4],
@@ -166,7 +168,7 @@ def test_the_office_names_a_members_board_sends_the_notice_and_records_the_day(
 
 def test_the_members_boards_share_one_task(app, db_session, world):
     create_member_boards(db_session, world)
-    cycle.attested(db_session, world)
+    cycle.create_attested_minutes(db_session, world)
 
     with app.test_request_context():
         tasks = routes.list_notice_tasks(db_session, cycle.office(world), date(2016, 11, 21))

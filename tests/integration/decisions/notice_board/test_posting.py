@@ -19,7 +19,7 @@ from tests.factories.people import create_notice_board
 ATTESTED = date(2016, 11, 21)
 
 
-def postings(session, meeting):
+def list_postings(session, meeting):
     session.flush()
     return list(queries.list_meeting_postings(session, meeting.id))
 
@@ -31,15 +31,15 @@ def put_up(session, meeting, board, day=ATTESTED, actor=None):
 
 
 def test_rule_k19_the_digital_notice_goes_up_the_day_that_the_last_one_signs(db_session, world):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     *most, last = cycle.signers(world)
     for user in most:
         cycle.sign(db_session, meeting, version, user)
-    assert postings(db_session, meeting) == []
+    assert list_postings(db_session, meeting) == []
 
     cycle.sign(db_session, meeting, version, last)
 
-    (posting,) = postings(db_session, meeting)
+    (posting,) = list_postings(db_session, meeting)
     assert (posting.posted_on, posting.attested_on) == (ATTESTED, ATTESTED)
     assert (posting.last_day, posting.take_down_on) == (date(2016, 12, 12), date(2016, 12, 13))
     assert (posting.paragraphs, posting.kept_at) == ("§§ 1–8", "Förbundets kansli")
@@ -50,7 +50,7 @@ def test_rule_k19_the_digital_notice_goes_up_the_day_that_the_last_one_signs(db_
 def test_rule_f7_the_meeting_is_posted_when_every_board_of_the_charter_has_its_notice(
     db_session, world, physical
 ):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
     assert meeting.state is MeetingState.ATTESTED
     assert queries.list_missing_boards(db_session, meeting.id) == [physical]
 
@@ -58,15 +58,17 @@ def test_rule_f7_the_meeting_is_posted_when_every_board_of_the_charter_has_its_n
 
     assert meeting.state is MeetingState.POSTED
     assert queries.list_missing_boards(db_session, meeting.id) == []
-    assert [p.notice_board.name for p in postings(db_session, meeting)] == [
+    assert [p.notice_board.name for p in list_postings(db_session, meeting)] == [
         "Digital anslagstavla",
         "Kansliets anslagstavla",
     ]
 
 
-def test_rule_k19_a_board_with_notices_stays_where_it_is_read(client, db_session, sign_in, world):
-    meeting, _ = cycle.attested(db_session, world)
-    address = f"/forbundet/anslagstavlor/{postings(db_session, meeting)[0].notice_board_id}"
+def test_rule_k19_digital_board_with_notices_cannot_become_physical(
+    client, db_session, sign_in, world
+):
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    address = f"/forbundet/anslagstavlor/{list_postings(db_session, meeting)[0].notice_board_id}"
     sign_in(client, world.director)
     form = client.get(address).form() | {"place": "Entrén"}
 
@@ -77,10 +79,10 @@ def test_rule_k19_a_board_with_notices_stays_where_it_is_read(client, db_session
 
 
 def test_rule_f7_each_board_has_its_own_registered_proof(db_session, world, physical):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
     put_up(db_session, meeting, physical, actor=cycle.office(world))
 
-    digital, other = postings(db_session, meeting)
+    digital, other = list_postings(db_session, meeting)
 
     assert digital.proof.data["tavla"]["plats"].endswith("/anslagstavla")
     assert digital.proof.data["underskrift"] == {"namn": "Maj Lindell", "roll": "förbundschef"}
@@ -100,14 +102,14 @@ def test_rule_f7_each_board_has_its_own_registered_proof(db_session, world, phys
 
 
 def test_the_command_line_gives_the_newest_proof(db_session, world):
-    meeting, _ = cycle.attested(db_session, world)
-    draft = cycle.drafted(db_session, world, date(2016, 12, 9))
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    draft = cycle.create_closed_meeting(db_session, world, date(2016, 12, 9))
     db_session.flush()
 
-    made = proving.render_proof(db_session, meeting.held_on, None)
+    proof = proving.render_proof(db_session, meeting.held_on, None)
 
-    assert made.filename == f"anslagsbevis-2016-11-18-{world.notice_board.id}.docx"
-    assert made.rendered.content.startswith(b"PK")
+    assert proof.filename == f"anslagsbevis-2016-11-18-{world.notice_board.id}.docx"
+    assert proof.rendered.content.startswith(b"PK")
     with pytest.raises(DomainError) as refused:
         proving.render_proof(db_session, draft.held_on, None)
     assert refused.value.code == "posting.nothing_posted"
@@ -116,7 +118,7 @@ def test_the_command_line_gives_the_newest_proof(db_session, world):
 def test_rule_k19_the_day_on_a_physical_board_is_neither_before_the_attestation_nor_coming(
     db_session, world, physical, clock
 ):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
     clock.move(days=1)
 
     for day, code in (
@@ -133,7 +135,7 @@ def test_rule_k19_the_day_on_a_physical_board_is_neither_before_the_attestation_
 def test_a_notice_is_put_up_once_on_each_board_and_only_on_the_charters(
     db_session, world, physical
 ):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
     ended = create_notice_board(db_session, "Biblioteket", digital=False)
     ended.ended_on = date(2015, 12, 31)
     put_up(db_session, meeting, physical)
@@ -149,7 +151,7 @@ def test_a_notice_is_put_up_once_on_each_board_and_only_on_the_charters(
 
 
 def test_rule_o5_nothing_is_posted_of_minutes_that_are_not_attested(db_session, world, physical):
-    meeting, _ = cycle.frozen(db_session, world)
+    meeting, _ = cycle.create_frozen_minutes(db_session, world)
 
     with pytest.raises(DomainError) as refused:
         put_up(db_session, meeting, physical)
@@ -161,33 +163,33 @@ def test_a_digital_board_that_the_charter_gets_later_shows_the_notice_from_today
     db_session, world, clock
 ):
     world.notice_board.ended_on = date(2016, 1, 1)
-    meeting, _ = cycle.attested(db_session, world)
-    assert postings(db_session, meeting) == []
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    assert list_postings(db_session, meeting) == []
     assert meeting.state is MeetingState.ATTESTED
     board = create_notice_board(db_session, "Nya anslagstavlan")
     clock.move(days=2)
 
     with pytest.raises(DomainError) as refused:
         put_up(db_session, meeting, board, ATTESTED)
-    made = put_up(db_session, meeting, board, ATTESTED + timedelta(days=2))
+    posting = put_up(db_session, meeting, board, ATTESTED + timedelta(days=2))
 
     assert (refused.value.code, refused.value.field) == ("posting.digital_today", "posted_on")
-    assert made.last_day == date(2016, 12, 14)
+    assert posting.last_day == date(2016, 12, 14)
     assert meeting.state is MeetingState.POSTED
 
 
 def test_rule_k20_the_digital_notice_is_taken_down_the_day_after_the_last_day(
     db_session, world, clock
 ):
-    meeting, _ = cycle.attested(db_session, world)
-    (posting,) = postings(db_session, meeting)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    (posting,) = list_postings(db_session, meeting)
 
-    cycle.watched(db_session, clock.stop("2016-12-12T23:59"))
+    cycle.record_board_watch(db_session, clock.stop("2016-12-12T23:59"))
     services.take_down_due_notices(db_session)
     assert posting.taken_down_at is None
-    assert [one.id for one in queries.list_public_notices(db_session, date(2016, 12, 12))] == [
-        posting.id
-    ]
+    assert [
+        notice.id for notice in queries.list_public_notices(db_session, date(2016, 12, 12))
+    ] == [posting.id]
 
     now = clock.stop("2016-12-13T00:00")
     assert queries.list_public_notices(db_session, date(2016, 12, 13)) == []
@@ -200,7 +202,7 @@ def test_rule_k20_the_digital_notice_is_taken_down_the_day_after_the_last_day(
 def test_rule_k20_the_meeting_is_final_only_when_every_board_is_empty(
     db_session, world, physical, clock
 ):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
     other = put_up(db_session, meeting, physical)
     db_session.flush()
 
@@ -213,7 +215,7 @@ def test_rule_k20_the_meeting_is_final_only_when_every_board_is_empty(
             taken_down_on=day,
         )
 
-    cycle.watched(db_session, clock.stop("2016-12-13T09:00"))
+    cycle.record_board_watch(db_session, clock.stop("2016-12-13T09:00"))
     services.take_down_due_notices(db_session)
     assert meeting.state is MeetingState.POSTED
     for day, code in (
@@ -235,8 +237,8 @@ def test_rule_k20_the_meeting_is_final_only_when_every_board_is_empty(
 def test_rule_f7_a_board_that_was_forgotten_keeps_the_meeting_open(
     db_session, world, physical, clock
 ):
-    meeting, _ = cycle.attested(db_session, world)
-    cycle.watched(db_session, clock.stop("2016-12-13T00:00"))
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    cycle.record_board_watch(db_session, clock.stop("2016-12-13T00:00"))
 
     services.take_down_due_notices(db_session)
     assert meeting.state is MeetingState.ATTESTED
@@ -244,16 +246,16 @@ def test_rule_f7_a_board_that_was_forgotten_keeps_the_meeting_open(
     assert meeting.state is MeetingState.POSTED
 
 
-def test_an_extract_tells_nothing_of_a_notice_that_was_not_put_up(db_session, world):
+def test_extract_has_no_announcement_sentence_without_a_posting(db_session, world):
     world.notice_board.ended_on = date(2016, 1, 1)
-    _, version = cycle.attested(db_session, world)
+    _, version = cycle.create_attested_minutes(db_session, world)
 
     assert services.describe_announcement(db_session, version.id) == ""
 
 
 def test_the_digital_notice_is_not_taken_down_by_hand(db_session, world, clock):
-    meeting, _ = cycle.attested(db_session, world)
-    (posting,) = postings(db_session, meeting)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    (posting,) = list_postings(db_session, meeting)
     clock.move(days=40)
 
     with pytest.raises(DomainError) as refused:
@@ -268,16 +270,14 @@ def test_the_digital_notice_is_not_taken_down_by_hand(db_session, world, clock):
     assert refused.value.code == "posting.is_digital"
 
 
-def test_rule_k20_a_broken_notice_is_put_up_anew_with_a_new_period(
-    db_session, world, physical, clock
-):
-    meeting, _ = cycle.attested(db_session, world)
+def test_rule_k20_broken_notice_is_reposted_with_a_new_period(db_session, world, physical, clock):
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
     first = put_up(db_session, meeting, physical)
     db_session.flush()
     clock.move(days=5)
     services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=first.id)
 
-    made = services.repost_notice(
+    reposted = services.repost_notice(
         db_session,
         actor=None,
         meeting_id=meeting.id,
@@ -287,16 +287,16 @@ def test_rule_k20_a_broken_notice_is_put_up_anew_with_a_new_period(
 
     assert first.broken_at is not None
     assert first.taken_down_at is not None
-    assert made.last_day == date(2016, 12, 19)
-    assert made.proof.data["avbrott"].startswith("Ett tidigare anslag")
+    assert reposted.last_day == date(2016, 12, 19)
+    assert reposted.proof.data["avbrott"].startswith("Ett tidigare anslag")
     assert meeting.state is MeetingState.POSTED
 
 
-def test_rule_k20_only_a_broken_notice_is_put_up_anew_and_only_once(db_session, world, clock):
-    meeting, _ = cycle.attested(db_session, world)
-    (posting,) = postings(db_session, meeting)
+def test_rule_k20_only_a_broken_notice_is_reposted_and_only_once(db_session, world, clock):
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    (posting,) = list_postings(db_session, meeting)
 
-    def anew():
+    def repost():
         return services.repost_notice(
             db_session,
             actor=None,
@@ -305,25 +305,23 @@ def test_rule_k20_only_a_broken_notice_is_put_up_anew_and_only_once(db_session, 
             posted_on=ATTESTED,
         )
 
-    with pytest.raises(DomainError) as whole:
-        anew()
+    with pytest.raises(DomainError) as unbroken:
+        repost()
     services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
     services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
-    anew()
+    repost()
     with pytest.raises(DomainError) as twice:
-        anew()
+        repost()
     with pytest.raises(DomainError) as down:
         services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
 
-    assert (whole.value.code, twice.value.code) == ("posting.not_broken", "posting.not_broken")
+    assert (unbroken.value.code, twice.value.code) == ("posting.not_broken", "posting.not_broken")
     assert down.value.code == "posting.already_down"
 
 
-def test_rule_k20_a_period_that_was_broken_does_not_end_until_it_is_posted_anew(
-    db_session, world, clock
-):
-    meeting, _ = cycle.attested(db_session, world)
-    (posting,) = postings(db_session, meeting)
+def test_rule_k20_broken_period_does_not_end_until_the_notice_is_reposted(db_session, world, clock):
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    (posting,) = list_postings(db_session, meeting)
     services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
     clock.stop("2016-12-20T09:00")
 
@@ -331,15 +329,15 @@ def test_rule_k20_a_period_that_was_broken_does_not_end_until_it_is_posted_anew(
 
     assert posting.taken_down_at is None
     assert meeting.state is MeetingState.POSTED
-    assert [one.id for one in queries.list_public_notices(db_session, date(2016, 12, 20))] == [
-        posting.id
-    ]
+    assert [
+        notice.id for notice in queries.list_public_notices(db_session, date(2016, 12, 20))
+    ] == [posting.id]
 
 
 def test_a_posting_of_another_meeting_is_not_found(db_session, world):
-    meeting, _ = cycle.attested(db_session, world)
-    other, _ = cycle.attested(db_session, world, date(2016, 10, 18))
-    (posting,) = postings(db_session, meeting)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    other, _ = cycle.create_attested_minutes(db_session, world, date(2016, 10, 18))
+    (posting,) = list_postings(db_session, meeting)
 
     with pytest.raises(NotFound):
         services.mark_broken(db_session, actor=None, meeting_id=other.id, posting_id=posting.id)

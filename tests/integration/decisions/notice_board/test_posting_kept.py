@@ -18,7 +18,7 @@ from app.meetings.agenda.models import Meeting
 from tests.factories import cycle
 
 
-def refused(session, statement):
+def is_rejected_by_database(session, statement):
     try:
         with session.begin_nested():
             session.execute(statement)
@@ -28,20 +28,20 @@ def refused(session, statement):
 
 
 def test_rule_k19_the_database_refuses_to_edit_or_remove_a_notice(db_session, world):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
     (posting,) = queries.list_meeting_postings(db_session, meeting.id)
 
     for column in ("posted_on", "last_day", "take_down_on", "paragraphs", "kept_at", "body_name"):
         value = "annat" if column in {"paragraphs", "kept_at", "body_name"} else date(2017, 1, 1)
-        assert refused(db_session, update(Posting).values({column: value})), column
-    assert refused(db_session, delete(Posting))
+        assert is_rejected_by_database(db_session, update(Posting).values({column: value})), column
+    assert is_rejected_by_database(db_session, delete(Posting))
     too_short = {c.name: getattr(posting, c.name) for c in Posting.__table__.columns}
     too_short |= {"id": 99, "last_day": posting.posted_on}
-    assert refused(db_session, insert(Posting).values(too_short))
+    assert is_rejected_by_database(db_session, insert(Posting).values(too_short))
 
 
 def test_rule_k20_the_worker_takes_down_and_finishes_in_its_rounds(app, db_session, world, clock):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
     db_session.add(
         BoardWatch(first_seen_at=cycle.AFTERNOON, last_seen_at=clock.stop("2016-12-12T20:00"))
     )
@@ -57,7 +57,7 @@ def test_rule_k20_the_worker_takes_down_and_finishes_in_its_rounds(app, db_sessi
 
 
 def test_the_office_takes_a_notice_down_on_a_working_day(app, db_session, world, physical, clock):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
     clock.stop("2016-11-25T12:00")  # a Friday, so the last day is one too
     posting = services.register_posting(
         db_session,
@@ -66,30 +66,36 @@ def test_the_office_takes_a_notice_down_on_a_working_day(app, db_session, world,
         board_id=physical.id,
         posted_on=date(2016, 11, 25),
     )
-    cycle.watched(db_session, clock.stop("2016-12-17T08:00"))
+    cycle.record_board_watch(db_session, clock.stop("2016-12-17T08:00"))
     with app.test_request_context():
-        found = tasks(db_session, cycle.office(world), kernel_clock.today())
-        due = [t.due for answer in found for t in answer if t.text.startswith("Ta ned anslaget")]
+        answers = tasks(db_session, cycle.office(world), kernel_clock.today())
+        due = [
+            task.due
+            for answer in answers
+            for task in answer
+            if task.text.startswith("Ta ned anslaget")
+        ]
     assert (posting.take_down_on, due) == (date(2016, 12, 17), [date(2016, 12, 19)])
 
 
-def test_the_office_is_told_what_to_put_up_put_up_anew_and_take_down(
-    app, db_session, world, physical, clock
-):
-    meeting, _ = cycle.attested(db_session, world)
+def test_office_gets_tasks_to_post_repost_and_take_down(app, db_session, world, physical, clock):
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
     office = cycle.office(world)
 
-    def asked(actor=office):
+    def list_notice_tasks(actor=office):
         db_session.flush()
         with app.test_request_context():
-            found = tasks(db_session, actor, kernel_clock.today())
+            answers = tasks(db_session, actor, kernel_clock.today())
             return [
-                (t.text, t.due) for answer in found for t in answer if "anslaget" in t.text.lower()
+                (task.text, task.due)
+                for answer in answers
+                for task in answer
+                if "anslaget" in task.text.lower()
             ]
 
     words = "Kansliets anslagstavla för protokollet från den 18 november 2016"
-    assert asked() == [(f"Sätt upp anslaget på {words}", date(2016, 11, 23))]
-    assert asked(world.actor(world.chair)) == []
+    assert list_notice_tasks() == [(f"Sätt upp anslaget på {words}", date(2016, 11, 23))]
+    assert list_notice_tasks(world.actor(world.chair)) == []
 
     posting = services.register_posting(
         db_session,
@@ -98,9 +104,11 @@ def test_the_office_is_told_what_to_put_up_put_up_anew_and_take_down(
         board_id=physical.id,
         posted_on=date(2016, 11, 21),
     )
-    assert asked() == []
-    cycle.watched(db_session, clock.stop("2016-12-13T08:00"))
-    assert asked() == [(f"Ta ned anslaget på {words}", date(2016, 12, 13))]
+    assert list_notice_tasks() == []
+    cycle.record_board_watch(db_session, clock.stop("2016-12-13T08:00"))
+    assert list_notice_tasks() == [(f"Ta ned anslaget på {words}", date(2016, 12, 13))]
 
     services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
-    assert asked() == [(f"Anslaget måste sättas upp på nytt på {words}", date(2016, 12, 13))]
+    assert list_notice_tasks() == [
+        (f"Anslaget måste sättas upp på nytt på {words}", date(2016, 12, 13))
+    ]

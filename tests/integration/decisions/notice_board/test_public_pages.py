@@ -24,7 +24,7 @@ def links(page):
     return {a.get("href") for a in page.tree.iter("a")}
 
 
-def posting_of(session, meeting):
+def get_first_posting(session, meeting):
     session.flush()
     return queries.list_meeting_postings(session, meeting.id)[0]
 
@@ -32,7 +32,7 @@ def posting_of(session, meeting):
 def test_rule_k17_the_notice_board_is_reached_from_the_start_page_without_a_login(
     db_session, world, client
 ):
-    cycle.attested(db_session, world)
+    cycle.create_attested_minutes(db_session, world)
 
     start = client.get("/")
     board = client.get("/anslagstavla")
@@ -44,13 +44,13 @@ def test_rule_k17_the_notice_board_is_reached_from_the_start_page_without_a_logi
     assert (board.status_code, board.heading) == (200, "Anslagstavla")
 
 
-def test_rule_k19_a_notice_tells_everything_that_it_has_to(db_session, world, client):
-    meeting, _ = cycle.attested(db_session, world)
-    posting = posting_of(db_session, meeting)
+def test_rule_k19_notice_shows_all_required_facts(db_session, world, client):
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    posting = get_first_posting(db_session, meeting)
 
     for address in ("/anslagstavla", f"/anslagstavla/{posting.id}"):
         words = client.get(address).words
-        for told in (
+        for expected in (
             "Styrelsens protokoll den 18 november 2016 är justerat",
             "Organ Styrelsen",
             "Sammanträdesdatum fredag 18 november 2016",
@@ -60,11 +60,11 @@ def test_rule_k19_a_notice_tells_everything_that_it_has_to(db_session, world, cl
             "Anslaget tas ned tisdag 13 december 2016",
             "Protokollet förvaras hos Förbundets kansli",
         ):
-            assert told in words, f"{address}: {told}"
+            assert expected in words, f"{address}: {expected}"
 
 
-def test_minutes_notice_and_proof_tell_both_days_of_a_meeting(db_session, world, client):
-    meeting = cycle.drafted(db_session, world)
+def test_minutes_notice_and_proof_show_both_days_of_a_meeting(db_session, world, client):
+    meeting = cycle.create_closed_meeting(db_session, world)
     minutes = db_session.scalars(select(Minutes).where(Minutes.meeting_id == meeting.id)).one()
     minutes.closed_on = date(2016, 11, 19)
     version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
@@ -75,15 +75,15 @@ def test_minutes_notice_and_proof_tell_both_days_of_a_meeting(db_session, world,
     frozen = version.file_version.data
     assert frozen["rubrik"] == "Protokoll från styrelsens sammanträde den 18–19 november 2016"
     assert (frozen["sammantradesdatum"], frozen["anslag"]["sammantradesdatum"]) == (days, days)
-    assert posting_of(db_session, meeting).proof.data["sammantradesdatum"] == days
-    told = "Sammanträdesdatum fredag 18 november 2016 till lördag 19 november 2016"
-    assert told in client.get("/anslagstavla").words
+    assert get_first_posting(db_session, meeting).proof.data["sammantradesdatum"] == days
+    expected = "Sammanträdesdatum fredag 18 november 2016 till lördag 19 november 2016"
+    assert expected in client.get("/anslagstavla").words
 
 
 def test_rule_f28_the_appeal_text_says_who_may_appeal(db_session, world, client):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
 
-    words = client.get(f"/anslagstavla/{posting_of(db_session, meeting).id}").words
+    words = client.get(f"/anslagstavla/{get_first_posting(db_session, meeting).id}").words
 
     assert "Den som är medlem (invånare) i en kommun eller region" in words
     assert "myndigheterna själva har inte den rätten." in words
@@ -92,10 +92,10 @@ def test_rule_f28_the_appeal_text_says_who_may_appeal(db_session, world, client)
 def test_rule_k18_the_board_shows_attested_minutes_and_summoned_meetings_and_nothing_else(
     db_session, world, client
 ):
-    cycle.attested(db_session, world, date(2016, 9, 8))
-    cycle.frozen(db_session, world, date(2016, 10, 18))
-    cycle.drafted(db_session, world, date(2016, 11, 18))
-    cycle.summoned(db_session, world, date(2016, 12, 9))
+    cycle.create_attested_minutes(db_session, world, date(2016, 9, 8))
+    cycle.create_frozen_minutes(db_session, world, date(2016, 10, 18))
+    cycle.create_closed_meeting(db_session, world, date(2016, 11, 18))
+    cycle.create_summoned_meeting(db_session, world, date(2016, 12, 9))
     start, board = client.get("/").words, client.get("/anslagstavla").words
 
     assert "8 september 2016 är justerat" in board
@@ -110,23 +110,27 @@ def test_rule_k18_the_board_shows_attested_minutes_and_summoned_meetings_and_not
 def test_rule_k18_a_meeting_that_is_planned_or_past_is_not_on_the_board(
     db_session, world, client, clock
 ):
-    cycle.summoned(db_session, world, date(2016, 12, 9))
+    cycle.create_summoned_meeting(db_session, world, date(2016, 12, 9))
 
     assert "9 december" in client.get("/anslagstavla").words
     clock.stop("2016-12-10T09:00")
     assert "Inget sammanträde är utlyst just nu." in client.get("/anslagstavla").words
 
 
-def test_a_meeting_that_is_moved_or_cancelled_says_so_to_those_who_meant_to_come(
-    db_session, world, client
-):
-    meeting = cycle.summoned(db_session, world, date(2016, 12, 9))
-    about = {"actor": cycle.office(world), "meeting": meeting}
-    same = {"held_on": meeting.held_on, "starts_at": meeting.starts_at, "ends_at": meeting.ends_at}
+def test_moved_or_cancelled_meeting_is_updated_on_public_pages(db_session, world, client):
+    meeting = cycle.create_summoned_meeting(db_session, world, date(2016, 12, 9))
+    arguments = {"actor": cycle.office(world), "meeting": meeting}
+    unchanged = {
+        "held_on": meeting.held_on,
+        "starts_at": meeting.starts_at,
+        "ends_at": meeting.ends_at,
+    }
 
-    edit_meeting(db_session, **about, version=meeting.version_id, **same, place="Folkets hus")
+    edit_meeting(
+        db_session, **arguments, version=meeting.version_id, **unchanged, place="Folkets hus"
+    )
     assert "SEQUENCE:1" in client.get("/kalender/sammantraden.ics").text
-    cancel_meeting(db_session, **about, reason="Sjukdom")
+    cancel_meeting(db_session, **arguments, reason="Sjukdom")
 
     for address in ("/anslagstavla", "/anslagstavla/flode.xml"):
         assert "Inställt:" in client.get(address).text
@@ -135,28 +139,33 @@ def test_a_meeting_that_is_moved_or_cancelled_says_so_to_those_who_meant_to_come
 
 def test_a_notice_on_two_digital_boards_is_shown_once(db_session, world, client):
     create_notice_board(db_session, "Den nya tavlan", digital=True)
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
 
     assert client.get("/anslagstavla").words.count("är justerat") == 1
-    both = queries.list_meeting_postings(db_session, meeting.id)
-    assert [client.get(f"/anslagstavla/{one.id}").status_code for one in both] == [200, 200]
+    postings = queries.list_meeting_postings(db_session, meeting.id)
+    assert [client.get(f"/anslagstavla/{posting.id}").status_code for posting in postings] == [
+        200,
+        200,
+    ]
 
 
 def test_rule_o5_nothing_of_unattested_minutes_is_reached_by_guessing(db_session, world, client):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     assert client.get("/anslagstavla/1").status_code == 404
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
 
-    assert client.get(f"/anslagstavla/{posting_of(db_session, meeting).id}").status_code == 200
+    assert (
+        client.get(f"/anslagstavla/{get_first_posting(db_session, meeting).id}").status_code == 200
+    )
     assert client.get("/anslagstavla/99999999999").status_code == 404
 
 
 def test_rule_k20_the_notice_is_gone_at_midnight_even_when_the_worker_rests(
     db_session, world, client, clock
 ):
-    meeting, _ = cycle.attested(db_session, world)
-    address = f"/anslagstavla/{posting_of(db_session, meeting).id}"
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    address = f"/anslagstavla/{get_first_posting(db_session, meeting).id}"
 
     clock.stop("2016-12-12T23:59")
     assert client.get(address).status_code == 200
@@ -168,8 +177,8 @@ def test_rule_k20_the_notice_is_gone_at_midnight_even_when_the_worker_rests(
 
 def test_rule_f7_a_physical_boards_notice_is_not_on_the_digital_one(db_session, world, client):
     board = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
-    meeting, _ = cycle.attested(db_session, world)
-    made = services.register_posting(
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    posting = services.register_posting(
         db_session,
         actor=None,
         meeting_id=meeting.id,
@@ -178,13 +187,13 @@ def test_rule_f7_a_physical_boards_notice_is_not_on_the_digital_one(db_session, 
     )
     db_session.flush()
 
-    assert client.get(f"/anslagstavla/{made.id}").status_code == 404
+    assert client.get(f"/anslagstavla/{posting.id}").status_code == 404
     assert client.get("/anslagstavla").words.count("är justerat") == 1
 
 
-def test_rule_k20_the_public_is_told_that_a_notice_was_not_shown(db_session, world, client):
-    meeting, _ = cycle.attested(db_session, world)
-    posting = posting_of(db_session, meeting)
+def test_rule_k20_public_pages_say_that_a_notice_is_broken(db_session, world, client):
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    posting = get_first_posting(db_session, meeting)
     services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
 
     for address in ("/anslagstavla", f"/anslagstavla/{posting.id}"):
@@ -203,15 +212,15 @@ def test_rule_dos_the_accessibility_statement_tells_where_to_complain(world, cli
 
 
 @pytest.mark.parametrize(("path", "most"), [("/", 8), ("/anslagstavla", 7)])
-def test_the_public_pages_ask_as_many_statements_for_many_notices_as_for_one(
+def test_public_pages_query_count_does_not_grow_with_notices(
     db_session, world, client, counting, path, most
 ):
-    cycle.attested(db_session, world, date(2016, 9, 8))
+    cycle.create_attested_minutes(db_session, world, date(2016, 9, 8))
     client.get(path)
     with counting() as few:
         client.get(path)
-    cycle.attested(db_session, world, date(2016, 10, 18))
-    cycle.attested(db_session, world, date(2016, 11, 18))
+    cycle.create_attested_minutes(db_session, world, date(2016, 10, 18))
+    cycle.create_attested_minutes(db_session, world, date(2016, 11, 18))
     db_session.commit()
 
     with counting() as many:
@@ -225,7 +234,7 @@ def test_the_public_pages_ask_as_many_statements_for_many_notices_as_for_one(
 
 def test_the_office_registers_a_physical_notice_and_gets_its_proof(db_session, world, as_user):
     create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
     office = as_user(world.administrator)
 
     page = office.get(f"{DAY}/anslag")
@@ -246,11 +255,9 @@ def test_the_office_registers_a_physical_notice_and_gets_its_proof(db_session, w
     assert word.data == files.read_content(physical.proof)
 
 
-def test_a_wrong_day_is_said_beside_its_field_and_what_was_typed_is_kept(
-    db_session, world, as_user
-):
+def test_invalid_posting_day_shows_a_field_error_and_keeps_the_input(db_session, world, as_user):
     board = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
-    cycle.attested(db_session, world)
+    cycle.create_attested_minutes(db_session, world)
     office = as_user(world.administrator)
 
     name = f"tavla-{board.id}-posted_on"
@@ -263,10 +270,10 @@ def test_a_wrong_day_is_said_beside_its_field_and_what_was_typed_is_kept(
     assert "Datumet 2017-06-31 finns inte." in odd.words
 
 
-def test_the_office_notes_a_break_and_puts_the_notice_up_anew(db_session, world, as_user, clock):
+def test_office_marks_a_notice_broken_and_reposts_it(db_session, world, as_user, clock):
     board = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
-    meeting, _ = cycle.attested(db_session, world)
-    made = services.register_posting(
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    posting = services.register_posting(
         db_session,
         actor=None,
         meeting_id=meeting.id,
@@ -277,11 +284,11 @@ def test_the_office_notes_a_break_and_puts_the_notice_up_anew(db_session, world,
     clock.move(days=2)
     office = as_user(world.director)
 
-    office.post(f"{DAY}/anslag/{made.id}/brutet")
+    office.post(f"{DAY}/anslag/{posting.id}/brutet")
     broken = office.get(f"{DAY}/anslag")
     assert "Måste sättas upp på nytt" in broken.words
     assert "måste sättas upp på nytt" in office.get(DAY).words
-    action = f"{DAY}/anslag/{made.id}/pa-nytt"
+    action = f"{DAY}/anslag/{posting.id}/pa-nytt"
     office.post(action, data=broken.form(action))
     page = office.get(f"{DAY}/anslag")
 
@@ -291,8 +298,8 @@ def test_the_office_notes_a_break_and_puts_the_notice_up_anew(db_session, world,
 
 def test_the_office_registers_that_a_physical_notice_is_down(db_session, world, as_user, clock):
     board = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
-    meeting, _ = cycle.attested(db_session, world)
-    made = services.register_posting(
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    posting = services.register_posting(
         db_session,
         actor=None,
         meeting_id=meeting.id,
@@ -301,7 +308,7 @@ def test_the_office_registers_that_a_physical_notice_is_down(db_session, world, 
     )
     db_session.flush()
     office = as_user(world.director)
-    action = f"{DAY}/anslag/{made.id}/nedtaget"
+    action = f"{DAY}/anslag/{posting.id}/nedtaget"
     assert action not in [f.get("action") for f in office.get(f"{DAY}/anslag").tree.iter("form")]
     clock.stop("2016-12-13T09:00")
     office = as_user(world.director)
@@ -313,7 +320,7 @@ def test_the_office_registers_that_a_physical_notice_is_down(db_session, world, 
 
 def test_rule_k19_the_page_says_when_a_board_is_late(db_session, world, as_user, clock):
     create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
-    cycle.attested(db_session, world)
+    cycle.create_attested_minutes(db_session, world)
     clock.stop("2016-11-24T09:00")
 
     page = as_user(world.director).get(f"{DAY}/anslag")
@@ -321,9 +328,9 @@ def test_rule_k19_the_page_says_when_a_board_is_late(db_session, world, as_user,
     assert "Inte uppsatt, skulle ha varit uppe ons 23 nov 2016" in page.words
 
 
-def test_an_association_without_a_board_is_told_to_name_one(db_session, world, as_user):
+def test_association_without_a_notice_board_is_asked_to_add_one(db_session, world, as_user):
     world.notice_board.ended_on = date(2016, 1, 1)
-    cycle.attested(db_session, world)
+    cycle.create_attested_minutes(db_session, world)
 
     page = as_user(world.director).get(f"{DAY}/anslag")
 
@@ -331,15 +338,15 @@ def test_an_association_without_a_board_is_told_to_name_one(db_session, world, a
 
 
 def test_rule_o5_the_page_is_not_there_before_the_attestation(db_session, world, as_user):
-    cycle.frozen(db_session, world)
+    cycle.create_frozen_minutes(db_session, world)
 
     assert as_user(world.director).get(f"{DAY}/anslag").status_code == 404
 
 
 def test_members_and_auditors_read_the_page_and_only_the_office_acts(db_session, world, as_user):
     board = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
-    meeting, _ = cycle.attested(db_session, world)
-    posting = posting_of(db_session, meeting)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    posting = get_first_posting(db_session, meeting)
 
     for user in (world.board_users[3], world.auditor):
         browser = as_user(user)
@@ -357,9 +364,9 @@ def test_members_and_auditors_read_the_page_and_only_the_office_acts(db_session,
 
 
 def test_another_meetings_proof_is_not_found(db_session, world, as_user):
-    meeting, _ = cycle.attested(db_session, world)
-    cycle.attested(db_session, world, date(2016, 10, 18))
-    posting = posting_of(db_session, meeting)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    cycle.create_attested_minutes(db_session, world, date(2016, 10, 18))
+    posting = get_first_posting(db_session, meeting)
     office = as_user(world.director)
 
     assert office.get(f"{DAY}/anslag/{posting.id}/bevis").status_code == 200
@@ -369,7 +376,7 @@ def test_another_meetings_proof_is_not_found(db_session, world, as_user):
 
 
 def test_the_overview_of_a_signer_holds_the_task_until_it_is_done(db_session, world, as_user):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     signer = as_user(world.chair)
     words = "Justera protokollet från den 18 november 2016"
 

@@ -27,45 +27,45 @@ FACTS = {
 @pytest.fixture
 def world(db_session, clock):
     """An association with office, board, group and auditor; the form is on."""
-    made = create_world(db_session)
+    association = create_world(db_session)
     db_session.add(Setting(name="per_capsulam", value=True, changed_at=kernel_clock.now()))
     db_session.flush()
-    return made
+    return association
 
 
 @pytest.fixture
 def draft(db_session, director):
     """``draft(heading="…")`` prepares a question."""
 
-    def do(**values):
+    def prepare(**values):
         facts = QuestionFacts(**(FACTS | values))
         return services.create_question(db_session, actor=director, facts=facts)
 
-    return do
+    return prepare
 
 
 @pytest.fixture
-def asked(db_session, director, draft):
+def sent_question(db_session, director, draft):
     """A question that the five regulars have been sent."""
-    found = draft()
-    services.send_question(db_session, actor=director, decision_id=found.id, nobody_recused=True)
-    return found
+    question = draft()
+    services.send_question(db_session, actor=director, decision_id=question.id, nobody_recused=True)
+    return question
 
 
 @pytest.fixture
-def say(db_session):
+def submit_answer(db_session):
     """``submit_answer(user, question)`` answers yes to both, unless ``form=`` or ``matter=``."""
 
-    def do(user, found, form=FormAnswer.YES, matter=MatterAnswer.YES, **values):
-        given = {"password": PASSWORD, "code": code_for(db_session, user)} | values
+    def submit(user, question, form=FormAnswer.YES, matter=MatterAnswer.YES, **values):
+        credentials = {"password": PASSWORD, "code": code_for(db_session, user)} | values
         services.record_answer(
             db_session,
             actor=actor_for(user),
-            decision_id=found.id,
+            decision_id=question.id,
             form=form,
             matter=matter,
-            **given,
+            **credentials,
         )
-        return db_session.get_one(PerCapsulamDecision, found.id)
+        return db_session.get_one(PerCapsulamDecision, question.id)
 
-    return do
+    return submit

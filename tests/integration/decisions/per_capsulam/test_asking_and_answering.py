@@ -28,13 +28,13 @@ from tests.factories import meetings as make
 from tests.factories.people import PASSWORD, actor_for
 from tests.integration.decisions.per_capsulam.conftest import FACTS
 from tests.support.authenticator import Authenticator
-from tests.support.tampering import stored
+from tests.support.tampering import get_stored_path
 
 REGULARS = slice(0, 5)
 PDF = b"%PDF-1.4\n%%EOF\n"
 
 
-def refused(code, call):
+def assert_refused(code, call):
     with pytest.raises(DomainError) as error:
         call()
     assert error.value.code == code
@@ -44,150 +44,168 @@ def refused(code, call):
 def test_rule_pc_the_form_is_off_until_the_association_turns_it_on(db_session, world, draft):
     db_session.get_one(Setting, "per_capsulam").value = False
     db_session.flush()
-    refused("per_capsulam.off", draft)
+    assert_refused("per_capsulam.off", draft)
 
 
-def test_rule_pc_every_regular_is_asked_and_no_substitute(db_session, world, asked, outbox):
-    names = [voter.name for voter in asked.voters]
+def test_rule_pc_every_regular_is_asked_and_no_substitute(db_session, world, sent_question, outbox):
+    names = [voter.name for voter in sent_question.voters]
     assert names == [user.person.name for user in world.board_users[REGULARS]]
-    assert [voter.leads for voter in asked.voters] == [True, False, False, False, False]
+    assert [voter.leads for voter in sent_question.voters] == [True, False, False, False, False]
     assert len(outbox()) == 5
     assert "Säger någon nej till formen" in outbox()[0].body
-    assert asked.case.heading == FACTS["heading"]
-    assert hash_question(asked.frozen) == asked.frozen_sha256
+    assert sent_question.case.heading == FACTS["heading"]
+    assert hash_question(sent_question.frozen) == sent_question.frozen_sha256
 
 
-def test_rule_pc_what_is_sent_is_frozen(db_session, director, asked):
+def test_rule_pc_what_is_sent_is_frozen(db_session, director, sent_question):
     facts = QuestionFacts(**FACTS)
-    refused(
+    assert_refused(
         "per_capsulam.frozen",
         lambda: services.edit_question(
-            db_session, actor=director, decision_id=asked.id, facts=facts
+            db_session, actor=director, decision_id=sent_question.id, facts=facts
         ),
     )
     for statement in (
-        f"UPDATE per_capsulam_decision SET heading = 'Annat' WHERE id = {asked.id}",
-        f"UPDATE per_capsulam_decision SET frozen = '{{}}' WHERE id = {asked.id}",
-        f"UPDATE per_capsulam_voter SET name = 'Annan' WHERE decision_id = {asked.id}",
-        f"DELETE FROM per_capsulam_voter WHERE decision_id = {asked.id}",
-        f"UPDATE per_capsulam_decision SET state = 'decided' WHERE id = {asked.id}",
+        f"UPDATE per_capsulam_decision SET heading = 'Annat' WHERE id = {sent_question.id}",
+        f"UPDATE per_capsulam_decision SET frozen = '{{}}' WHERE id = {sent_question.id}",
+        f"UPDATE per_capsulam_voter SET name = 'Annan' WHERE decision_id = {sent_question.id}",
+        f"DELETE FROM per_capsulam_voter WHERE decision_id = {sent_question.id}",
+        f"UPDATE per_capsulam_decision SET state = 'decided' WHERE id = {sent_question.id}",
     ):
         with pytest.raises(DatabaseError), db_session.begin_nested():
             db_session.execute(text(statement))
 
 
-def test_rule_pc_nothing_is_sent_while_something_is_lacking(db_session, director, draft):
-    found = draft(clauses=[], deadline=date(2017, 2, 15))
-    assert services.list_blockers(db_session, found) == [
+def test_rule_pc_incomplete_question_cannot_be_sent(db_session, director, draft):
+    question = draft(clauses=[], deadline=date(2017, 2, 15))
+    assert services.list_blockers(db_session, question) == [
         "per_capsulam.no_clauses",
         "per_capsulam.deadline_near",
     ]
-    error = refused(
+    error = assert_refused(
         "transition.blocked",
         lambda: services.send_question(
-            db_session, actor=director, decision_id=found.id, nobody_recused=False
+            db_session, actor=director, decision_id=question.id, nobody_recused=False
         ),
     )
     assert "per_capsulam.recusal" in error.details["reasons"]
     services.edit_question(
-        db_session, actor=director, decision_id=found.id, facts=QuestionFacts(**FACTS)
+        db_session, actor=director, decision_id=question.id, facts=QuestionFacts(**FACTS)
     )
-    assert services.list_blockers(db_session, found) == []
+    assert services.list_blockers(db_session, question) == []
 
 
 def test_a_paper_is_part_of_what_is_frozen(db_session, director, draft):
-    found = draft()
-    values = {"actor": director, "decision_id": found.id}
-    kept = services.add_paper(db_session, **values, filename="Ansökan.pdf", content=PDF)
-    other = services.add_paper(
+    question = draft()
+    values = {"actor": director, "decision_id": question.id}
+    paper = services.add_paper(db_session, **values, filename="Ansökan.pdf", content=PDF)
+    removed_paper = services.add_paper(
         db_session, **values, filename="Annat.pdf", content=PDF + b"\n", title="Yttrande"
     )
-    services.remove_paper(db_session, **values, paper_id=other.id)
+    services.remove_paper(db_session, **values, paper_id=removed_paper.id)
     with pytest.raises(NotFound):
-        queries.get_paper(found, other.id)
+        queries.get_paper(question, removed_paper.id)
     db_session.expire_all()
     services.send_question(db_session, **values, nobody_recused=True)
-    assert kept.title == "Ansökan"
-    assert kept.file_version.sha256 in found.frozen
-    refused(
+    assert paper.title == "Ansökan"
+    assert paper.file_version.sha256 in question.frozen
+    assert_refused(
         "per_capsulam.frozen",
-        lambda: services.remove_paper(db_session, **values, paper_id=kept.id),
+        lambda: services.remove_paper(db_session, **values, paper_id=paper.id),
     )
 
 
 def test_rule_pc_all_answers_decide_and_the_votes_are_printed(
-    db_session, world, asked, say, outbox
+    db_session, world, sent_question, submit_answer, outbox
 ):
     *first, last = world.board_users[REGULARS]
     for user in first:
-        assert say(user, asked).state is PcState.ASKED
-    found = say(last, asked, matter=MatterAnswer.NO, statement="Inom kommunens egen ram.")
+        assert submit_answer(user, sent_question).state is PcState.ASKED
+    question = submit_answer(
+        last, sent_question, matter=MatterAnswer.NO, statement="Inom kommunens egen ram."
+    )
 
-    assert (found.state, found.label, found.carried) == (
+    assert (question.state, question.label, question.carried) == (
         PcState.DECIDED,
         "Per capsulam 1/2017",
         True,
     )
-    said = found.file_version.data
-    assert said["utfall"].endswith("I saken svarade de 4 ja och 1 nej.")
-    assert [row["sak"] for row in said["svar"]] == ["Ja", "Ja", "Ja", "Ja", "Nej"]
-    assert said["yttranden"] == [f"{last.person.name}: Inom kommunens egen ram."]
-    assert said["att"] == ["bevilja 180 000 kr"]
-    (record,) = register.list_records(db_session, found.case_id)
+    context = question.file_version.data
+    assert context["utfall"].endswith("I saken svarade de 4 ja och 1 nej.")
+    assert [row["sak"] for row in context["svar"]] == ["Ja", "Ja", "Ja", "Ja", "Nej"]
+    assert context["yttranden"] == [f"{last.person.name}: Inom kommunens egen ram."]
+    assert context["att"] == ["bevilja 180 000 kr"]
+    (record,) = register.list_records(db_session, question.case_id)
     assert record.content == "Per capsulam 1/2017, Medfinansiering av föräldrakurs"
-    assert sealing.find_export(db_session, found.file_version_id, sealed=True) is not None
+    assert sealing.find_export(db_session, question.file_version_id, sealed=True) is not None
     rows = agenda_queries.list_waiting_matters(
         db_session, body_id=world.board.id, day=date(2017, 2, 24)
     )
-    assert [row.heading for row in rows] == [f"{found.label}, {found.heading}"]
+    assert [row.heading for row in rows] == [f"{question.label}, {question.heading}"]
     assert "4 ja och 1 nej" in outbox()[-1].body
-    assert [one.id for one in queries.list_for_case(db_session, found.case_id)] == [found.id]
+    assert [row.id for row in queries.list_for_case(db_session, question.case_id)] == [question.id]
     for statement in (
-        f"UPDATE per_capsulam_decision SET carried = NOT carried WHERE id = {found.id}",
-        f"UPDATE per_capsulam_answer SET matter = 'yes' WHERE decision_id = {found.id}",
-        f"DELETE FROM per_capsulam_answer WHERE decision_id = {found.id}",
+        f"UPDATE per_capsulam_decision SET carried = NOT carried WHERE id = {question.id}",
+        f"UPDATE per_capsulam_answer SET matter = 'yes' WHERE decision_id = {question.id}",
+        f"DELETE FROM per_capsulam_answer WHERE decision_id = {question.id}",
     ):
         with pytest.raises(DatabaseError), db_session.begin_nested():
             db_session.execute(text(statement))
 
 
-def test_a_proposal_that_falls_is_a_decision_too(db_session, world, asked, say):
+def test_a_proposal_that_falls_is_a_decision_too(db_session, world, sent_question, submit_answer):
     for user in world.board_users[REGULARS]:
-        found = say(user, asked, matter=MatterAnswer.NO)
-    assert found.carried is False
-    assert found.file_version.data["att"] == []
-    assert found.file_version.data["beslut_inledning"] == "Förslaget har fallit."
+        question = submit_answer(user, sent_question, matter=MatterAnswer.NO)
+    assert question.carried is False
+    assert question.file_version.data["att"] == []
+    assert question.file_version.data["beslut_inledning"] == "Förslaget har fallit."
 
 
 @pytest.mark.parametrize(
     ("form", "because"),
     [(FormAnswer.NO, "sade nej till formen"), (FormAnswer.RECUSED, "är jävig")],
 )
-def test_rule_pc_one_no_to_the_form_stops_it_and_everybody_is_told(
-    db_session, world, asked, say, outbox, form, because
+def test_rule_pc_one_no_to_the_form_stops_the_question_and_notifies_everybody(
+    db_session, world, sent_question, submit_answer, outbox, form, because
 ):
-    say(world.board_users[0], asked)
-    found = say(world.board_users[1], asked, form=form, matter=None)
-    assert found.state is PcState.STOPPED
-    assert because in found.ended_because
-    told = outbox()[5:]
-    assert len(told) == 7  # five regulars and the office
-    assert "kort sammanträde på distans" in told[0].body
-    refused("per_capsulam.not_asked", lambda: say(world.board_users[2], asked))
+    submit_answer(world.board_users[0], sent_question)
+    question = submit_answer(world.board_users[1], sent_question, form=form, matter=None)
+    assert question.state is PcState.STOPPED
+    assert because in question.ended_because
+    emails = outbox()[5:]
+    assert len(emails) == 7  # five regulars and the office
+    assert "kort sammanträde på distans" in emails[0].body
+    assert_refused(
+        "per_capsulam.not_asked", lambda: submit_answer(world.board_users[2], sent_question)
+    )
 
 
-def test_rule_pc_an_answer_is_given_once_by_who_was_asked(db_session, world, asked, say):
-    say(world.board_users[0], asked)
-    refused("per_capsulam.answered", lambda: say(world.board_users[0], asked))
-    refused("per_capsulam.not_a_voter", lambda: say(world.board_users[5], asked))
-    refused("per_capsulam.no_matter", lambda: say(world.board_users[1], asked, matter=None))
-    refused("accounts.wrong_code", lambda: say(world.board_users[1], asked, code="000000"))
-    first = asked.voters[0].id
+def test_rule_pc_only_voters_may_answer_and_only_once(
+    db_session, world, sent_question, submit_answer
+):
+    submit_answer(world.board_users[0], sent_question)
+    assert_refused(
+        "per_capsulam.answered", lambda: submit_answer(world.board_users[0], sent_question)
+    )
+    assert_refused(
+        "per_capsulam.not_a_voter", lambda: submit_answer(world.board_users[5], sent_question)
+    )
+    assert_refused(
+        "per_capsulam.no_matter",
+        lambda: submit_answer(world.board_users[1], sent_question, matter=None),
+    )
+    assert_refused(
+        "accounts.wrong_code",
+        lambda: submit_answer(world.board_users[1], sent_question, code="000000"),
+    )
+    first = sent_question.voters[0].id
     for values in (
-        f"{asked.id}, {first}, '{asked.frozen_sha256}', 'yes', 'yes'",  # twice
-        f"{asked.id}, {first + 1}, '{'0' * 64}', 'yes', 'yes'",  # about something else
-        f"{asked.id}, 9999, '{asked.frozen_sha256}', 'yes', 'yes'",  # by nobody who was asked
-        f"{asked.id}, {first + 1}, '{asked.frozen_sha256}', 'yes', NULL",  # half an answer
+        f"{sent_question.id}, {first}, '{sent_question.frozen_sha256}', 'yes', 'yes'",  # twice
+        f"{sent_question.id}, {first + 1}, '{'0' * 64}', 'yes', 'yes'",  # about something else
+        # by nobody who was asked
+        f"{sent_question.id}, 9999, '{sent_question.frozen_sha256}', 'yes', 'yes'",
+        # half an answer
+        f"{sent_question.id}, {first + 1}, '{sent_question.frozen_sha256}', 'yes', NULL",
     ):
         with pytest.raises(DatabaseError), db_session.begin_nested():
             db_session.execute(
@@ -200,7 +218,7 @@ def test_rule_pc_an_answer_is_given_once_by_who_was_asked(db_session, world, ask
 
 
 def test_rule_pc_a_passkey_answers_only_the_question_it_was_asked_about(
-    db_session, world, draft, director, say, asked
+    db_session, world, draft, director, submit_answer, sent_question
 ):
     user = world.board_users[0]
     actor = actor_for(user)
@@ -215,19 +233,24 @@ def test_rule_pc_a_passkey_answers_only_the_question_it_was_asked_about(
     other = draft(heading="En annan fråga")
     services.send_question(db_session, actor=director, decision_id=other.id, nobody_recused=True)
     options = passkeys.begin_assertion(
-        db_session, actor.user_id, purpose=Purpose.SIGN, bound_to=asked.frozen_sha256
+        db_session, actor.user_id, purpose=Purpose.SIGN, bound_to=sent_question.frozen_sha256
     )
     assertion = key.get(options)
-    refused("accounts.passkey_lapsed", lambda: say(user, other, assertion=assertion))
-    say(user, asked, assertion=assertion)
-    assert queries.get_question(db_session, asked.id).answers[0].assurance == "password_passkey"
+    assert_refused(
+        "accounts.passkey_lapsed", lambda: submit_answer(user, other, assertion=assertion)
+    )
+    submit_answer(user, sent_question, assertion=assertion)
+    assert (
+        queries.get_question(db_session, sent_question.id).answers[0].assurance
+        == "password_passkey"
+    )
 
 
-def test_who_has_not_answered_is_reminded_once_and_then_it_lapses(
-    db_session, world, asked, say, outbox, clock
+def test_non_responders_are_reminded_once_and_then_the_question_lapses(
+    db_session, world, sent_question, submit_answer, outbox, clock
 ):
     for user in world.board_users[0:3]:
-        say(user, asked)
+        submit_answer(user, sent_question)
     services.watch_deadlines(db_session)
     clock.stop("2017-02-20T06:00")
     services.watch_deadlines(db_session)
@@ -236,60 +259,66 @@ def test_who_has_not_answered_is_reminded_once_and_then_it_lapses(
     services.watch_deadlines(db_session)
     services.watch_deadlines(db_session)
     assert [mail.heading for mail in outbox()[5:]] == [
-        f"Påminnelse om beslut per capsulam, svara senast 22 februari: {asked.heading}"
+        f"Påminnelse om beslut per capsulam, svara senast 22 februari: {sent_question.heading}"
     ] * 2
     clock.stop("2017-02-22T23:00")
     services.watch_deadlines(db_session)
-    assert asked.state is PcState.ASKED
+    assert sent_question.state is PcState.ASKED
     clock.stop("2017-02-23T00:30")
     services.watch_deadlines(db_session)
-    assert asked.state is PcState.LAPSED
+    assert sent_question.state is PcState.LAPSED
     silent = " och ".join(user.person.name for user in world.board_users[3:5])
-    assert asked.ended_because == f"Svar saknades från {silent} när svarstiden gick ut."
+    assert sent_question.ended_because == f"Svar saknades från {silent} när svarstiden gick ut."
 
 
-def test_a_question_in_a_case_that_there_is_opens_no_new_one(db_session, director, draft, asked):
-    other = draft(heading="En fråga till", case_id=asked.case_id)
+def test_question_in_an_existing_case_opens_no_new_case(db_session, director, draft, sent_question):
+    other = draft(heading="En fråga till", case_id=sent_question.case_id)
     services.send_question(db_session, actor=director, decision_id=other.id, nobody_recused=True)
-    assert other.case_id == asked.case_id
+    assert other.case_id == sent_question.case_id
 
 
-def test_what_has_ended_while_the_worker_looked_does_not_lapse(db_session, director, asked):
-    services.withdraw_question(db_session, actor=director, decision_id=asked.id, reason="Fel.")
-    services._advance_question(db_session, asked.id)
-    assert asked.state is PcState.WITHDRAWN
+def test_worker_leaves_a_question_that_was_withdrawn_meanwhile(db_session, director, sent_question):
+    services.withdraw_question(
+        db_session, actor=director, decision_id=sent_question.id, reason="Fel."
+    )
+    services._advance_question(db_session, sent_question.id)
+    assert sent_question.state is PcState.WITHDRAWN
 
 
-def test_one_silent_member_is_named(db_session, world, asked, say, outbox, clock):
+def test_non_responder_without_an_email_address_gets_no_reminder(
+    db_session, world, sent_question, submit_answer, outbox, clock
+):
     for user in world.board_users[0:4]:
-        say(user, asked)
+        submit_answer(user, sent_question)
     world.board_users[4].person.email = ""
     clock.stop("2017-02-21T08:00")
     services.watch_deadlines(db_session)
     assert len(outbox()) == 5  # nowhere to send it
 
 
-def test_a_question_is_taken_back_with_a_reason(db_session, director, draft, asked, outbox):
-    refused(
+def test_withdrawing_a_question_requires_a_reason(
+    db_session, director, draft, sent_question, outbox
+):
+    assert_refused(
         "per_capsulam.no_withdrawal_reason",
         lambda: services.withdraw_question(
-            db_session, actor=director, decision_id=asked.id, reason=" "
+            db_session, actor=director, decision_id=sent_question.id, reason=" "
         ),
     )
     services.withdraw_question(
-        db_session, actor=director, decision_id=asked.id, reason="Fel belopp "
+        db_session, actor=director, decision_id=sent_question.id, reason="Fel belopp "
     )
-    assert asked.state is PcState.WITHDRAWN
+    assert sent_question.state is PcState.WITHDRAWN
     assert "Fel belopp. Inget beslut har fattats." in outbox()[-1].body
     before = len(outbox())
     services.withdraw_question(db_session, actor=director, decision_id=draft().id, reason="Onödig.")
     assert len(outbox()) == before
 
 
-def decided(world, asked, say):
+def answer_yes_by_all(world, sent_question, submit_answer):
     for user in world.board_users[REGULARS]:
-        found = say(user, asked)
-    return found
+        question = submit_answer(user, sent_question)
+    return question
 
 
 def take_up(db_session, director, world):
@@ -310,37 +339,37 @@ def take_up(db_session, director, world):
         db_session, body_id=world.board.id, day=meeting.held_on
     )[-1]
     waiting.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=wished.id)
-    board.opened(db_session, world, meeting)
+    board.summon_and_open(db_session, world, meeting)
     return meeting, item
 
 
 def test_rule_pc_it_is_unreported_until_its_paragraph_is_attested(
-    db_session, world, director, asked, say
+    db_session, world, director, sent_question, submit_answer
 ):
-    found = decided(world, asked, say)
+    question = answer_yes_by_all(world, sent_question, submit_answer)
     meeting, _ = take_up(db_session, director, world)
-    assert queries.list_unfinished(db_session) == [found]
-    board.attested(db_session, world, meeting)
-    assert (found.notified_in or "").startswith("§ ")
+    assert queries.list_unfinished(db_session) == [question]
+    board.close_and_attest(db_session, world, meeting)
+    assert (question.notified_in or "").startswith("§ ")
     assert queries.list_unfinished(db_session) == []
 
 
 @pytest.mark.parametrize("outcome", [Outcome.WITHDRAWN, None])
-def test_rule_pc_what_the_meeting_did_not_treat_waits_again(
-    db_session, world, director, asked, say, outcome
+def test_rule_pc_untreated_decision_stays_unreported(
+    db_session, world, director, sent_question, submit_answer, outcome
 ):
-    found = decided(world, asked, say)
+    question = answer_yes_by_all(world, sent_question, submit_answer)
     meeting, item = take_up(db_session, director, world)
-    own = select(Paragraph).where(
+    statement = select(Paragraph).where(
         Paragraph.meeting_id == meeting.id, Paragraph.agenda_item_id == item.id
     )
-    paragraph = db_session.scalars(own).one()
+    paragraph = db_session.scalars(statement).one()
     if outcome:
         paragraph.outcome = outcome
     else:
         paragraph.agenda_item_id = None
-    board.attested(db_session, world, meeting)
-    assert queries.list_unfinished(db_session) == [found]
+    board.close_and_attest(db_session, world, meeting)
+    assert queries.list_unfinished(db_session) == [question]
 
 
 class TestVerifying:
@@ -351,38 +380,38 @@ class TestVerifying:
             for finding in verified.findings
         ]
 
-    def test_nothing_is_wrong_with_what_was_left_alone(
-        self, db_session, world, director, draft, asked, say
+    def test_untouched_questions_verify_without_findings(
+        self, db_session, world, director, draft, sent_question, submit_answer
     ):
         assert self.findings(db_session) == []
         other = draft(heading="Med en handling")
         values = {"actor": director, "decision_id": other.id}
         services.add_paper(db_session, **values, filename="A.pdf", content=PDF)
         services.send_question(db_session, **values, nobody_recused=True)
-        decided(world, other, say)
-        decided(world, asked, say)
+        answer_yes_by_all(world, other, submit_answer)
+        answer_yes_by_all(world, sent_question, submit_answer)
         assert self.findings(db_session) == []
         assert services.verify_answers in list(audit_chain.verifications)
 
     def test_a_changed_question_and_a_lost_document_are_named(
-        self, db_session, world, director, draft, say
+        self, db_session, world, director, draft, submit_answer
     ):
-        found = draft()
+        question = draft()
         services.add_paper(
-            db_session, actor=director, decision_id=found.id, filename="A.pdf", content=PDF
+            db_session, actor=director, decision_id=question.id, filename="A.pdf", content=PDF
         )
         db_session.expire_all()
         services.send_question(
-            db_session, actor=director, decision_id=found.id, nobody_recused=True
+            db_session, actor=director, decision_id=question.id, nobody_recused=True
         )
-        decided(world, found, say)
+        answer_yes_by_all(world, question, submit_answer)
 
-        stored(found.file_version.sha256).unlink()
+        get_stored_path(question.file_version.sha256).unlink()
         with db_session.no_autoflush:
-            found.frozen, found.answers[0].frozen_sha256 = "{}", "0" * 64
-            said = [finding.sentence for finding in services._iter_findings(found)]
+            question.frozen, question.answers[0].frozen_sha256 = "{}", "0" * 64
+            sentences = [finding.sentence for finding in services._iter_findings(question)]
         db_session.rollback()
-        assert said == [
+        assert sentences == [
             "Den låsta frågan har ändrats sedan den skickades.",
             "Ett svar gäller en annan fråga än den som är låst.",
             "Handlingen A hörde inte till den låsta frågan.",

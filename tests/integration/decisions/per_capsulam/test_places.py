@@ -16,7 +16,7 @@ from app.kernel.core.errors import DomainError
 from tests.factories.people import create_login, create_person, create_seat
 
 YESTERDAY, TODAY = date(2017, 2, 14), date(2017, 2, 15)
-ASKED = "Beslut per capsulam, svara senast 22 februari: Medfinansiering av föräldrakurs"
+EMAIL_SUBJECT = "Beslut per capsulam, svara senast 22 februari: Medfinansiering av föräldrakurs"
 PATH = "/per-capsulam"
 
 
@@ -24,30 +24,32 @@ PATH = "/per-capsulam"
 def end_seat(db_session):
     """``end_seat(user)`` lets the seat have ended yesterday; ``last_day=None`` gives it back."""
 
-    def do(user: User, last_day: date | None = YESTERDAY) -> None:
+    def set_last_day(user: User, last_day: date | None = YESTERDAY) -> None:
         person = Seat.person_id == user.person_id
         db_session.scalars(select(Seat).where(person)).one().valid_to = last_day
         db_session.flush()
 
-    return do
+    return set_last_day
 
 
 @pytest.fixture
 def appoint(db_session, world):
     """``appoint("Per Ny", member)`` seats somebody from today, with a login."""
 
-    def do(name: str, member: int, role: Role = Role.REGULAR, *, login: bool = True) -> User:
+    def create_holder(
+        name: str, member: int, role: Role = Role.REGULAR, *, login: bool = True
+    ) -> User:
         email = f"{name.split(maxsplit=1)[0].lower()}@alvbygden.example"
         person = create_person(db_session, name, email=email)
-        at = {"body": world.board, "member": world.members[member]}
-        create_seat(db_session, person, role, **at, valid_from=TODAY)
+        place = {"body": world.board, "member": world.members[member]}
+        create_seat(db_session, person, role, **place, valid_from=TODAY)
         return (
             create_login(db_session, person, password=None)
             if not login
             else create_login(db_session, person)
         )
 
-    return do
+    return create_holder
 
 
 def recipients(mails):
@@ -55,38 +57,40 @@ def recipients(mails):
 
 
 def test_rule_pc_a_successor_is_asked_and_answers_instead(
-    db_session, world, asked, say, end_seat, appoint, outbox
+    db_session, world, sent_question, submit_answer, end_seat, appoint, outbox
 ):
     *staying, leaving = world.board_users[:5]
-    say(leaving, asked, matter=MatterAnswer.NO, statement="Nej tack.")
+    submit_answer(leaving, sent_question, matter=MatterAnswer.NO, statement="Nej tack.")
     end_seat(leaving)
-    new = appoint("Per Ny", 4)
+    successor = appoint("Per Ny", 4)
     before = len(outbox())
     services.watch_deadlines(db_session)
     services.watch_deadlines(db_session)
 
     (mail,) = outbox()[before:]
-    assert (mail.recipient, mail.heading) == (new.person.email, ASKED)
+    assert (mail.recipient, mail.heading) == (successor.person.email, EMAIL_SUBJECT)
     assert "Du svarar i stället för Mats Lundvall, vars uppdrag har upphört." in mail.body
     for user in staying:
-        assert say(user, asked).state is PcState.ASKED  # the answer of who has left counts no more
+        assert (
+            submit_answer(user, sent_question).state is PcState.ASKED
+        )  # the answer of who has left counts no more
     with pytest.raises(DomainError, match="not_a_voter"):
-        say(leaving, asked)
-    found = say(new, asked)
+        submit_answer(leaving, sent_question)
+    question = submit_answer(successor, sent_question)
 
-    assert found.state is PcState.DECIDED
-    said = found.file_version.data
-    names = [row["namn"] for row in said["svar"]]
+    assert question.state is PcState.DECIDED
+    context = question.file_version.data
+    names = [row["namn"] for row in context["svar"]]
     assert names == [
         *(f"{u.person.name}, {_role(n)}" for n, u in enumerate(staying)),
         "Per Ny, ledamot",
     ]
-    assert said["utfall"] == (
+    assert context["utfall"] == (
         "Alla 5 ordinarie ledamöter har svarat och godtagit formen. I saken svarade de 5 ja och 0 "
         "nej. Per Ny svarade i stället för Mats Lundvall, vars uppdrag hade upphört. Svaret från "
         "Mats Lundvall, som lämnade uppdraget dessförinnan, räknas inte."
     )
-    assert said["yttranden"] == []
+    assert context["yttranden"] == []
     assert leaving.person.email not in recipients(outbox()[before:])
 
 
@@ -95,23 +99,23 @@ def _role(place: int) -> str:
 
 
 def test_rule_pc_an_empty_place_stops_the_decision_until_a_substitute_is_called_in(
-    db_session, world, director, asked, say, end_seat, outbox, clock
+    db_session, world, director, sent_question, submit_answer, end_seat, outbox, clock
 ):
     *staying, leaving = world.board_users[:5]
     substitute = world.board_users[9]
     end_seat(leaving)
     for user in staying:
-        say(user, asked)
+        submit_answer(user, sent_question)
     clock.stop("2017-02-21T08:00")
     before = len(outbox())
     services.watch_deadlines(db_session)
     assert outbox()[before:] == []  # nobody is reminded who may not answer
-    place = queries.load_places(db_session, asked).vacant[0]
-    values = {"actor": director, "decision_id": asked.id}
+    place = queries.load_places(db_session, sent_question).vacant[0]
+    values = {"actor": director, "decision_id": sent_question.id}
 
     for voter, person, code in (
         (place.id, world.director.person_id, "no_substitute"),
-        (asked.voters[0].id, substitute.person_id, "place_held"),
+        (sent_question.voters[0].id, substitute.person_id, "place_held"),
     ):
         with pytest.raises(DomainError, match=code):
             services.call_in_substitute(db_session, **values, voter_id=voter, person_id=person)
@@ -120,20 +124,21 @@ def test_rule_pc_an_empty_place_stops_the_decision_until_a_substitute_is_called_
     )
 
     assert recipients(outbox()[before:]) == [substitute.person.email]
-    found = say(substitute, asked)
-    assert found.state is PcState.DECIDED
-    said = found.file_version.data
-    assert said["svar"][-1]["namn"] == f"{substitute.person.name}, ersättare"
+    question = submit_answer(substitute, sent_question)
+    assert question.state is PcState.DECIDED
+    context = question.file_version.data
+    assert context["svar"][-1]["namn"] == f"{substitute.person.name}, ersättare"
     assert (
-        "varje ordinarie ledamot, eller en ersättare på ledig plats, har svarat" in said["formen"]
+        "varje ordinarie ledamot, eller en ersättare på ledig plats, har svarat"
+        in context["formen"]
     )
-    assert said["utfall"].startswith("Alla 5 tillfrågade har svarat")
+    assert context["utfall"].startswith("Alla 5 tillfrågade har svarat")
     with pytest.raises(DomainError, match="not_asked"):
         services.call_in_substitute(db_session, **values, voter_id=place.id, person_id=1)
 
 
 def test_a_substitute_without_a_login_is_named_and_not_called_in(
-    db_session, world, director, asked, end_seat
+    db_session, world, director, sent_question, end_seat
 ):
     end_seat(world.board_users[4])
     substitute = world.board_users[9]
@@ -143,45 +148,54 @@ def test_a_substitute_without_a_login_is_named_and_not_called_in(
         services.call_in_substitute(
             db_session,
             actor=director,
-            decision_id=asked.id,
-            voter_id=asked.voters[4].id,
+            decision_id=sent_question.id,
+            voter_id=sent_question.voters[4].id,
             person_id=substitute.person_id,
         )
     assert refused.value.details == {"name": substitute.person.name, "what": "konto"}
 
 
 def test_the_successor_comes_before_the_substitute_who_was_called_in(
-    db_session, world, director, asked, say, end_seat, appoint, outbox, client, sign_in
+    db_session,
+    world,
+    director,
+    sent_question,
+    submit_answer,
+    end_seat,
+    appoint,
+    outbox,
+    client,
+    sign_in,
 ):
     leaving, substitute = world.board_users[4], world.board_users[5]  # of another member
     end_seat(leaving)
     services.call_in_substitute(
         db_session,
         actor=director,
-        decision_id=asked.id,
-        voter_id=asked.voters[4].id,
+        decision_id=sent_question.id,
+        voter_id=sent_question.voters[4].id,
         person_id=substitute.person_id,
     )
-    say(substitute, asked)
+    submit_answer(substitute, sent_question)
     new = appoint("Per Ny", 4)
     services.watch_deadlines(db_session)
 
-    assert [voter.name for voter in asked.holders][-1] == "Per Ny"
-    assert asked.holders[-1].successor_of.name == leaving.person.name
-    assert asked.counted == []
+    assert [voter.name for voter in sent_question.holders][-1] == "Per Ny"
+    assert sent_question.holders[-1].successor_of.name == leaving.person.name
+    assert sent_question.counted == []
     with pytest.raises(DomainError, match="not_a_voter"):
-        say(substitute, asked)
+        submit_answer(substitute, sent_question)
     assert outbox()[-1].recipient == substitute.person.email
     assert "Per Ny svarar nu i stället för dig" in outbox()[-1].body
-    say(new, asked)
+    submit_answer(new, sent_question)
     sign_in(client, substitute)
-    words = client.get(f"{PATH}/{asked.id}/svara", follow_redirects=True).words
+    words = client.get(f"{PATH}/{sent_question.id}/svara", follow_redirects=True).words
     assert "Du svarar inte längre på frågan." in words
     assert "Per Ny svarar i stället, och svaret räknas inte" in words
 
 
 def test_a_whole_new_board_is_asked_each_for_the_place_of_the_same_member(
-    db_session, world, asked, end_seat, appoint
+    db_session, world, sent_question, end_seat, appoint
 ):
     for user in world.board_users[:5]:
         end_seat(user)
@@ -191,23 +205,25 @@ def test_a_whole_new_board_is_asked_each_for_the_place_of_the_same_member(
         appoint(name, member or 4, role)  # one member has got another's place
     services.watch_deadlines(db_session)
 
-    before = {voter.name: voter.successor_of.name for voter in asked.holders}
+    before = {voter.name: voter.successor_of.name for voter in sent_question.holders}
     assert before["Bea Ek"] == "Ann Edvall"
     assert sorted(before) == sorted(names)
     assert len(set(before.values())) == 5
-    assert [voter.name for voter in asked.holders if voter.leads] == ["Bea Ek"]
+    assert [voter.name for voter in sent_question.holders if voter.leads] == ["Bea Ek"]
 
 
-def test_who_gets_a_place_that_stood_empty_is_asked_too(db_session, world, asked, appoint, outbox):
+def test_new_holder_of_a_vacant_seat_is_asked_too(
+    db_session, world, sent_question, appoint, outbox
+):
     new = appoint("Per Ny", 4)
     services.watch_deadlines(db_session)
-    assert [voter.name for voter in asked.holders][5:] == ["Per Ny"]
+    assert [voter.name for voter in sent_question.holders][5:] == ["Per Ny"]
     assert outbox()[-1].recipient == new.person.email
     assert "i stället för" not in outbox()[-1].body
 
 
-def test_who_is_new_is_asked_once_there_is_a_login(
-    db_session, world, asked, say, end_seat, appoint, outbox
+def test_new_member_is_asked_once_they_have_a_login(
+    db_session, world, sent_question, submit_answer, end_seat, appoint, outbox
 ):
     end_seat(world.board_users[4])
     new = appoint("Per Ny", 4, login=False)
@@ -215,7 +231,7 @@ def test_who_is_new_is_asked_once_there_is_a_login(
     services.watch_deadlines(db_session)
     assert len(outbox()) == before
     for user in world.board_users[:4]:
-        assert say(user, asked).state is PcState.ASKED
+        assert submit_answer(user, sent_question).state is PcState.ASKED
     new.password_hash = world.chair.password_hash
     db_session.flush()
     services.watch_deadlines(db_session)
@@ -223,21 +239,23 @@ def test_who_is_new_is_asked_once_there_is_a_login(
 
 
 def test_a_seat_that_was_ended_by_mistake_is_given_back_with_its_answer(
-    db_session, world, asked, say, end_seat
+    db_session, world, sent_question, submit_answer, end_seat
 ):
     *others, mistaken = world.board_users[:5]
-    say(mistaken, asked)
+    submit_answer(mistaken, sent_question)
     end_seat(mistaken)
     for user in others:
-        say(user, asked)
+        submit_answer(user, sent_question)
     services.watch_deadlines(db_session)
-    assert asked.state is PcState.ASKED
+    assert sent_question.state is PcState.ASKED
     end_seat(mistaken, None)
     services.watch_deadlines(db_session)
-    assert asked.state is PcState.DECIDED
+    assert sent_question.state is PcState.DECIDED
 
 
-def test_rule_f14_the_chair_of_the_day_breaks_a_tie(db_session, world, asked, say, end_seat):
+def test_rule_f14_the_chair_of_the_day_breaks_a_tie(
+    db_session, world, sent_question, submit_answer, end_seat
+):
     chair, vice, *_others = world.board_users[:5]
     for user, role in ((chair, Role.REGULAR), (vice, Role.CHAIR)):
         seat = db_session.scalars(select(Seat).where(Seat.person_id == user.person_id)).one()
@@ -245,159 +263,176 @@ def test_rule_f14_the_chair_of_the_day_breaks_a_tie(db_session, world, asked, sa
     db_session.flush()
     seats = queries.list_regulars(db_session, world.board.id)
     assert queries.find_tie_breaker(seats) == vice.person_id
-    say(vice, asked)
-    say(chair, asked, matter=MatterAnswer.NO)
-    answers = queries.list_counted_answers(asked, led_by=queries.find_tie_breaker(seats))
+    submit_answer(vice, sent_question)
+    submit_answer(chair, sent_question, matter=MatterAnswer.NO)
+    answers = queries.list_counted_answers(sent_question, led_by=queries.find_tie_breaker(seats))
     assert [answer.leads for answer in answers] == [True, False]
 
 
-def test_it_is_told_what_was_missing_when_the_time_ran_out(
-    db_session, world, asked, say, end_seat, appoint, clock
+def test_lapsed_question_records_missing_answers_and_vacant_places(
+    db_session, world, sent_question, submit_answer, end_seat, appoint, clock
 ):
     for user in world.board_users[:2]:
-        say(user, asked)
+        submit_answer(user, sent_question)
     for user in world.board_users[3:5]:
         end_seat(user)
     appoint("Per Ny", 3, login=False)
     clock.stop("2017-02-23T00:30")
     services.watch_deadlines(db_session)
-    assert asked.state is PcState.LAPSED
-    assert asked.ended_because == (
+    assert sent_question.state is PcState.LAPSED
+    assert sent_question.ended_because == (
         "Svar saknades från Kent Arvidsson och Per Ny när svarstiden gick ut. "
         "Ingen hade tagit över uppdraget efter Mats Lundvall."
     )
 
 
-def test_who_cannot_be_asked_is_named_before_a_question_is_sent(
+def test_unreachable_members_are_named_before_a_question_is_sent(
     db_session, world, office, director, draft
 ):
     world.board_users[2].password_hash = None
     world.board_users[3].person.email = ""
     db_session.flush()
-    found = draft()
-    told = "Det saknas för Kent Arvidsson (konto) och Mia Brolin (e-postadress)."
-    assert told in office.get(f"{PATH}/{found.id}").words
-    refused = office.post(f"{PATH}/{found.id}/skicka", data={"nobody_recused": "y"})
+    question = draft()
+    message = "Det saknas för Kent Arvidsson (konto) och Mia Brolin (e-postadress)."
+    assert message in office.get(f"{PATH}/{question.id}").words
+    refused = office.post(f"{PATH}/{question.id}/skicka", data={"nobody_recused": "y"})
     assert refused.status_code == 422
-    assert told in refused.words
+    assert message in refused.words
 
 
 class TestThePages:
-    def test_who_has_left_is_told_kindly_what_it_means(
-        self, db_session, world, asked, say, end_seat, appoint, new_client, sign_in, director
+    def test_former_member_sees_what_leaving_means_for_their_answer(
+        self,
+        db_session,
+        world,
+        sent_question,
+        submit_answer,
+        end_seat,
+        appoint,
+        new_client,
+        sign_in,
+        director,
     ):
-        own = f"{PATH}/{asked.id}"
+        question_url = f"{PATH}/{sent_question.id}"
         silent, answered = world.board_users[3:5]
-        say(answered, asked)
+        submit_answer(answered, sent_question)
         browsers = {}
         for user in (silent, answered):
             end_seat(user)
             browsers[user] = new_client()
             sign_in(browsers[user], user)
-        page = browsers[silent].get(own)
+        page = browsers[silent].get(question_url)
         assert "Ditt uppdrag i styrelsen har upphört" in page.words
         assert "Kansliet ser till att någon svarar i stället för dig." in page.words
-        assert browsers[silent].get(f"{own}/svara").location == own
+        assert browsers[silent].get(f"{question_url}/svara").location == question_url
         assert "Svara på frågan" not in browsers[silent].get("/oversikt").words
-        assert "räknas inte, eftersom ditt uppdrag upphörde" in browsers[answered].get(own).words
+        assert (
+            "räknas inte, eftersom ditt uppdrag upphörde"
+            in browsers[answered].get(question_url).words
+        )
 
         appoint("Per Ny", 3)
         services.watch_deadlines(db_session)
-        assert "Per Ny svarar i stället för dig." in browsers[silent].get(own).words
+        assert "Per Ny svarar i stället för dig." in browsers[silent].get(question_url).words
         services.withdraw_question(
-            db_session, actor=director, decision_id=asked.id, reason="Fel belopp."
+            db_session, actor=director, decision_id=sent_question.id, reason="Fel belopp."
         )
-        assert "Fel belopp. Inget beslut har fattats." in browsers[silent].get(own).words
+        assert "Fel belopp. Inget beslut har fattats." in browsers[silent].get(question_url).words
 
-    def test_who_leaves_after_the_decision_sees_that_the_answer_counted(
-        self, world, asked, say, end_seat, client, sign_in
+    def test_member_who_leaves_after_the_decision_sees_that_the_answer_counted(
+        self, world, sent_question, submit_answer, end_seat, client, sign_in
     ):
         for user in world.board_users[:5]:
-            say(user, asked)
+            submit_answer(user, sent_question)
         end_seat(world.chair)
         sign_in(client, world.chair)
-        page = client.get(f"{PATH}/{asked.id}")
+        page = client.get(f"{PATH}/{sent_question.id}")
         assert "Förslaget är beslutat den 15 februari 2017" in page.words
         assert "Ditt svar räknades" in page.words
 
     def test_the_office_sees_who_is_missing_and_calls_in_a_substitute(
-        self, db_session, world, office, asked, end_seat, new_client, sign_in
+        self, db_session, world, office, sent_question, end_seat, new_client, sign_in
     ):
-        own = f"{PATH}/{asked.id}"
+        question_url = f"{PATH}/{sent_question.id}"
         end_seat(world.board_users[4])
         task = "Utse vem som svarar i stället för Mats Lundvall på frågan per capsulam"
         assert task in office.get("/oversikt/att-gora").words
-        page = office.get(own)
+        page = office.get(question_url)
         assert "Uppdraget för Mats Lundvall har upphört." in page.words
-        calling = f"{own}/platser/{asked.voters[4].id}"
-        assert any(link.get("href") == calling for link in page.tree.iter("a"))
-        form = office.get(calling)
+        call_in_url = f"{question_url}/platser/{sent_question.voters[4].id}"
+        assert any(link.get("href") == call_in_url for link in page.tree.iter("a"))
+        form = office.get(call_in_url)
         first = form.tree.find(".//input[@type='radio']")
         substitute = world.board_users[9]  # of the same member
         assert first.get("value") == str(substitute.person_id)
-        assert office.post(calling, data={}).status_code == 422
-        assert office.post(calling, data={"person_id": first.get("value")}).location == own
+        assert office.post(call_in_url, data={}).status_code == 422
+        assert (
+            office.post(call_in_url, data={"person_id": first.get("value")}).location
+            == question_url
+        )
 
         assert task not in office.get("/oversikt/att-gora").words
-        assert office.get(calling).location == own
-        assert "i stället för Mats Lundvall" in office.get(own).words
-        theirs = new_client()
-        sign_in(theirs, substitute)
-        assert "Svara på frågan per capsulam" in theirs.get("/oversikt").words
-        assert theirs.get(f"{own}/svara").status_code == 200
+        assert office.get(call_in_url).location == question_url
+        assert "i stället för Mats Lundvall" in office.get(question_url).words
+        substitute_browser = new_client()
+        sign_in(substitute_browser, substitute)
+        assert "Svara på frågan per capsulam" in substitute_browser.get("/oversikt").words
+        assert substitute_browser.get(f"{question_url}/svara").status_code == 200
 
     def test_the_office_sees_who_is_new_and_lacks_a_login(
-        self, world, office, asked, end_seat, appoint
+        self, world, office, sent_question, end_seat, appoint
     ):
         end_seat(world.board_users[4])
         appoint("Per Ny", 4, login=False)
         assert "Se till att Per Ny kan svara på frågan" in office.get("/oversikt/att-gora").words
-        page = office.get(f"{PATH}/{asked.id}")
+        page = office.get(f"{PATH}/{sent_question.id}")
         assert "Per Ny är ny i styrelsen men saknar konto." in page.words
 
-    def test_who_is_new_and_ready_is_no_task(self, world, office, asked, end_seat, appoint):
+    def test_new_member_with_a_login_creates_no_office_task(
+        self, world, office, sent_question, end_seat, appoint
+    ):
         end_seat(world.board_users[4])
         appoint("Per Ny", 4)
         assert "per capsulam" not in office.get("/oversikt/att-gora").words
-        page = office.get(f"{PATH}/{asked.id}")
+        page = office.get(f"{PATH}/{sent_question.id}")
         assert "Per Ny är ny i styrelsen och får frågan inom någon minut." in page.words
 
-    def test_nobody_is_left_to_call_in(self, world, office, asked, end_seat):
+    def test_nobody_is_left_to_call_in(self, world, office, sent_question, end_seat):
         for user in world.board_users[4:10]:
             end_seat(user)
-        page = office.get(f"{PATH}/{asked.id}/platser/{asked.voters[4].id}")
+        page = office.get(f"{PATH}/{sent_question.id}/platser/{sent_question.voters[4].id}")
         assert "Det finns ingen ersättare som kan svara." in page.words
 
 
 def test_a_no_to_the_form_stops_the_question_also_when_a_place_is_empty(
-    world, asked, say, end_seat
+    world, sent_question, submit_answer, end_seat
 ):
     end_seat(world.board_users[4])
-    found = say(world.chair, asked, form=FormAnswer.NO, matter=None)
-    assert found.state is PcState.STOPPED
+    question = submit_answer(world.chair, sent_question, form=FormAnswer.NO, matter=None)
+    assert question.state is PcState.STOPPED
 
 
-def test_rule_pc_a_seat_that_is_vacant_from_the_start_is_told(
-    db_session, world, director, draft, say, office
+def test_rule_pc_seat_vacant_from_the_start_is_mentioned(
+    db_session, world, director, draft, submit_answer, office
 ):
-    found = draft()
-    db_session.merge(Setting(name="board_seats", value=6, changed_at=found.created_at))
-    assert "Styrelsen har en vakant plats" in office.get(f"{PATH}/{found.id}/skicka").words
-    services.send_question(db_session, actor=director, decision_id=found.id, nobody_recused=True)
+    question = draft()
+    db_session.merge(Setting(name="board_seats", value=6, changed_at=question.created_at))
+    assert "Styrelsen har en vakant plats" in office.get(f"{PATH}/{question.id}/skicka").words
+    services.send_question(db_session, actor=director, decision_id=question.id, nobody_recused=True)
 
     for user in world.board_users[:5]:
-        found = say(user, found)
+        question = submit_answer(user, question)
 
-    assert found.file_version.data["utfall"].endswith("Styrelsen hade en vakant plats.")
+    assert question.file_version.data["utfall"].endswith("Styrelsen hade en vakant plats.")
 
 
 @pytest.mark.parametrize(("who", "advised"), [(0, False), (2, True)])
-def test_a_recused_chair_is_not_advised_to_decide_and_a_second_answer_is_told_off(
-    world, asked, say, outbox, client, sign_in, who, advised
+def test_recused_chair_is_not_advised_to_decide_and_a_second_answer_is_refused(
+    world, sent_question, submit_answer, outbox, client, sign_in, who, advised
 ):
-    say(world.board_users[who], asked, form=FormAnswer.RECUSED)
+    submit_answer(world.board_users[who], sent_question, form=FormAnswer.RECUSED)
 
     assert ("avgöras av ordföranden" in outbox()[-1].body) is advised
     sign_in(client, world.board_users[who])
-    again = client.post(f"{PATH}/{asked.id}/svara", follow_redirects=True)
+    again = client.post(f"{PATH}/{sent_question.id}/svara", follow_redirects=True)
     assert "Du har redan svarat" in again.words

@@ -10,8 +10,8 @@ from app.decisions.public_minutes import queries, services
 from app.decisions.public_minutes.domain import Kind, Verdict
 from tests.factories import cycle
 from tests.integration.after_the_meeting import world
-from tests.integration.decisions.public_minutes.minutes import attested_with
-from tests.support.kept import kept
+from tests.integration.decisions.public_minutes.minutes import attest_with_background
+from tests.support.kept import cached_factory
 
 __all__ = ["world"]
 
@@ -24,9 +24,9 @@ def office(world):
 @pytest.fixture
 def browser(new_client, sign_in, world):
     """A browser of the director."""
-    made = new_client()
-    sign_in(made, world.director)
-    return made
+    director_browser = new_client()
+    sign_in(director_browser, world.director)
+    return director_browser
 
 
 @pytest.fixture
@@ -34,38 +34,38 @@ def minutes(db_session, world):
     """``minutes(background)`` returns a meeting whose first decision § has that background."""
 
     def make(background="", **values):
-        return attested_with(db_session, world, background, **values)
+        return attest_with_background(db_session, world, background, **values)
 
     return make
 
 
-@kept
+@cached_factory
 def _decide_all(session, office, meeting):
-    for one in services.load_masking_review(session, meeting.id).left:
+    for finding in services.load_masking_review(session, meeting.id).left:
         services.decide_finding(
             session,
             actor=office,
             meeting_id=meeting.id,
-            key=one.key,
+            key=finding.key,
             verdict=Verdict.MASK,
-            provision="26 kap. 1 § OSL" if one.kind is Kind.CONFIDENTIALITY else "",
+            provision="26 kap. 1 § OSL" if finding.kind is Kind.CONFIDENTIALITY else "",
         )
 
 
-@kept
+@cached_factory
 def _publish(session, office, meeting, unpublish_on=None):
-    treatment = services.load_masking_review(session, meeting.id)
-    withdrawals = services.count_withdrawals(queries.list_versions(session, treatment.version.id))
-    made = services.publish_minutes(
+    review = services.load_masking_review(session, meeting.id)
+    withdrawals = services.count_withdrawals(queries.list_versions(session, review.version.id))
+    version = services.publish_minutes(
         session,
         actor=office,
         meeting_id=meeting.id,
-        sha256=treatment.sha256,
+        sha256=review.sha256,
         unpublish_on=unpublish_on,
         withdrawals=withdrawals,
     )
     session.flush()
-    return made
+    return version
 
 
 @pytest.fixture

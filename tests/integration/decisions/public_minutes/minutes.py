@@ -11,62 +11,62 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.services import outcomes, writing
 from tests.factories import cycle
 from tests.factories.people import World
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 SECRET = "811228-9874"
-TELLING = (
+SENSITIVE_TEXT = (
     f"Anna Persson, {SECRET}, nås på 070-123 45 67 eller anna.persson@post.example. "
     "Hon bor på Strandvägen 4."
 )
 PLACE = 4  # the index of the § that the tests write in
 
 
-def written_with(
+def draft_with_background(
     session: Session, world: World, background: str, held_on=cycle.HELD, *, doors: bool = False
 ) -> Meeting:
     """Hold a meeting and write a background in its fifth §."""
-    meeting = cycle.drafted(session, world, held_on)
-    one = cycle.facts(session, meeting).paragraphs[PLACE]
+    meeting = cycle.create_closed_meeting(session, world, held_on)
+    paragraph = cycle.load_minutes_facts(session, meeting).paragraphs[PLACE]
     actor = cycle.office(world)
     if doors:
         outcomes.set_closed_doors(
-            session, actor=actor, meeting=meeting, paragraph_id=one.id, closed=True
+            session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, closed=True
         )
-        one = cycle.facts(session, meeting).paragraphs[PLACE]
+        paragraph = cycle.load_minutes_facts(session, meeting).paragraphs[PLACE]
     writing.save_paragraph(
         session,
         actor=actor,
         meeting=meeting,
-        paragraph_id=one.id,
-        version=one.version,
-        heading=one.heading,
+        paragraph_id=paragraph.id,
+        version=paragraph.version,
+        heading=paragraph.heading,
         background=background,
-        clauses=one.clauses,
-        notes=one.notes,
+        clauses=paragraph.clauses,
+        notes=paragraph.notes,
         confirmed=True,
     )
     return meeting
 
 
-@kept
-def attested_with(
+@cached_factory
+def attest_with_background(
     session: Session, world: World, background: str, held_on=cycle.HELD, *, doors: bool = False
 ) -> Meeting:
     """Freeze such minutes and let everybody sign them."""
-    meeting = written_with(session, world, background, held_on, doors=doors)
+    meeting = draft_with_background(session, world, background, held_on, doors=doors)
     cycle.freeze_and_sign(session, world, meeting)
     return meeting
 
 
-def refusal(act, *args, **values):
+def catch_error(service, *args, **values):
     with pytest.raises(DomainError) as refused:
-        act(*args, **values)
+        service(*args, **values)
     return refused.value.code, refused.value.field
 
 
-def decide(session, office, meeting, kind, verdict, **words):
-    found = public_minutes.load_masking_review(session, meeting.id)
-    key = next(one.key for one in found.left if one.kind is kind)
+def decide(session, office, meeting, kind, verdict, **texts):
+    review = public_minutes.load_masking_review(session, meeting.id)
+    key = next(finding.key for finding in review.left if finding.kind is kind)
     public_minutes.decide_finding(
-        session, actor=office, meeting_id=meeting.id, key=key, verdict=verdict, **words
+        session, actor=office, meeting_id=meeting.id, key=key, verdict=verdict, **texts
     )

@@ -9,7 +9,7 @@ import pytest
 from app.decisions.public_minutes import queries, services
 from app.kernel.core.hooks import tasks
 from tests.factories import cycle
-from tests.integration.decisions.public_minutes.minutes import SECRET, TELLING
+from tests.integration.decisions.public_minutes.minutes import SECRET, SENSITIVE_TEXT
 
 PAGE = "/sammantraden/2016-11-18/publicering"
 PUBLIC = "/protokoll/2016/2016-11-18"
@@ -19,7 +19,7 @@ def actions(page):
     return [form.get("action") for form in page.tree.iter("form")]
 
 
-def first(page, part):
+def find_form_action(page, part):
     """Return the first form action on the page that contains a word."""
     return next(action for action in actions(page) if action and part in action)
 
@@ -36,14 +36,14 @@ def publish(browser):
 def test_rule_gdpr_the_office_goes_through_every_finding_and_publishes(
     browser, client, db_session, minutes
 ):
-    minutes(TELLING)
+    minutes(SENSITIVE_TEXT)
     page = browser.get(PAGE)
     assert "3 av 3 kvar att pröva" in page.words
     assert SECRET in page.words
     assert "Personnummer i § 5, Bakgrund" in page.words
 
     for _ in range(3):
-        address = first(browser.get(PAGE), "/fynd/")
+        address = find_form_action(browser.get(PAGE), "/fynd/")
         assert browser.post(address, data={"verdict": "mask"}).status_code == 303
     done = browser.get(PAGE)
     assert "Steg 2 av 2" in done.words
@@ -61,21 +61,23 @@ def test_rule_gdpr_the_office_goes_through_every_finding_and_publishes(
     assert client.get(PUBLIC).status_code == 200
 
 
-def test_what_may_stand_needs_its_reason_beside_the_field(browser, minutes):
+def test_leaving_a_finding_visible_requires_a_reason(browser, minutes):
     minutes("Ring 0910-12 34 50.")
-    address = first(browser.get(PAGE), "/fynd/")
+    address = find_form_action(browser.get(PAGE), "/fynd/")
     mark = mark_of(address)
 
     refused = browser.post(address, data={"verdict": "stand"})
     assert refused.status_code == 422
     assert "Skriv varför uppgiften kan stå kvar." in refused.words
-    kept = browser.post(address, data={"verdict": "stand", f"f{mark}-reason": "Kansliets växel"})
-    assert kept.status_code == 303
+    accepted = browser.post(
+        address, data={"verdict": "stand", f"f{mark}-reason": "Kansliets växel"}
+    )
+    assert accepted.status_code == 303
     page = browser.post(address, data={"verdict": "mask"}, follow_redirects=True)  # an older page
     assert "är redan prövad" in page.words
     assert "Omaskat" in page.words
     assert "Kansliets växel" in page.words
-    assert browser.post(first(page, "/angra/")).status_code == 303
+    assert browser.post(find_form_action(page, "/angra/")).status_code == 303
     assert "1 av 1 kvar att pröva" in browser.get(PAGE).words
     assert "redan ångrat" in browser.post(f"{PAGE}/angra/{mark}", follow_redirects=True).words
     assert browser.post(f"{PAGE}/fynd/{'0' * 12}", data={"verdict": "mask"}).status_code == 404
@@ -83,7 +85,7 @@ def test_what_may_stand_needs_its_reason_beside_the_field(browser, minutes):
 
 def test_rule_o3_what_is_secret_is_masked_with_its_provision_or_tried(browser, minutes):
     minutes("Rör en enskild.", doors=True)
-    address = first(browser.get(PAGE), "/fynd/")
+    address = find_form_action(browser.get(PAGE), "/fynd/")
     mark = mark_of(address)
 
     assert browser.post(address, data={"verdict": "mask"}).status_code == 422
@@ -112,7 +114,7 @@ def test_a_passage_is_masked_by_hand(browser, minutes):
 
 
 def test_the_preview_does_not_publish_what_is_undecided_or_changed(browser, db_session, minutes):
-    meeting = minutes(TELLING)
+    meeting = minutes(SENSITIVE_TEXT)
     preview = browser.get(f"{PAGE}/forhandsgranska")
     assert "3 kvar att pröva" in preview.words
 
@@ -123,7 +125,7 @@ def test_the_preview_does_not_publish_what_is_undecided_or_changed(browser, db_s
     assert services.load_masking_review(db_session, meeting.id).left
 
 
-def test_minutes_are_taken_away_with_a_reason(browser, client, minutes):
+def test_unpublishing_requires_a_reason(browser, client, minutes):
     minutes("Ingenting.")
     publish(browser)
 
@@ -139,7 +141,7 @@ def test_minutes_are_taken_away_with_a_reason(browser, client, minutes):
 def test_rule_o5_there_is_nothing_to_publish_before_everybody_has_signed(
     browser, db_session, world, end
 ):
-    cycle.frozen(db_session, world)
+    cycle.create_frozen_minutes(db_session, world)
 
     assert browser.get(PAGE + end).status_code == 404
 
@@ -152,22 +154,22 @@ def test_only_the_office_publishes(new_client, sign_in, world, minutes):
     assert chair.get(PAGE).status_code == 403
 
 
-def test_the_meeting_and_the_list_of_tasks_lead_to_publishing_and_to_what_is_published(
+def test_meeting_page_and_tasks_link_to_publishing_and_published_minutes(
     app, browser, new_client, sign_in, db_session, world, office, minutes, clock
 ):
     minutes("Ingenting.")
-    told = "Publicera protokollet från den 18 november 2016"
+    task_text = "Publicera protokollet från den 18 november 2016"
 
-    def asked(today):
+    def list_task_texts(today):
         with app.test_request_context():
-            return [task.text for found in tasks(db_session, office, today) for task in found]
+            return [task.text for answer in tasks(db_session, office, today) for task in answer]
 
     assert "Publicera protokollet" in browser.get("/sammantraden/2016-11-18/efter").words
-    assert told in asked(date(2016, 11, 22))
-    assert told not in asked(date(2017, 2, 1))
+    assert task_text in list_task_texts(date(2016, 11, 22))
+    assert task_text not in list_task_texts(date(2017, 2, 1))
     publish(browser)
     db_session.expire_all()
-    assert told not in asked(date(2016, 11, 22))
+    assert task_text not in list_task_texts(date(2016, 11, 22))
     member = new_client()
     sign_in(member, world.board_users[2])
     page = member.get("/sammantraden/2016-11-18/efter")
@@ -175,13 +177,22 @@ def test_the_meeting_and_the_list_of_tasks_lead_to_publishing_and_to_what_is_pub
     assert PAGE not in {a.get("href") for a in page.tree.iter("a")}
 
 
-def test_the_page_asks_a_fixed_number_of_questions(browser, minutes, counting):
-    minutes(TELLING)
+def test_publishing_page_stays_within_its_query_budget(browser, minutes, counting):
+    minutes(SENSITIVE_TEXT)
     browser.get(PAGE)
     with counting() as statements:
         browser.get(PAGE)
 
-    assert len([one for one in statements if one.lstrip().upper().startswith("SELECT")]) <= 20
+    assert (
+        len(
+            [
+                statement
+                for statement in statements
+                if statement.lstrip().upper().startswith("SELECT")
+            ]
+        )
+        <= 20
+    )
 
 
 def test_withdrawn_minutes_are_published_only_from_a_later_preview(browser, client, minutes):

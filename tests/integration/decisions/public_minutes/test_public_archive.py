@@ -24,8 +24,8 @@ from app.kernel.core.state_machine import JobState
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes import queries as minutes_queries
 from tests.factories import cycle
-from tests.integration.decisions.notice_board.test_watch import answering
-from tests.integration.decisions.public_minutes.minutes import PLACE, SECRET, TELLING
+from tests.integration.decisions.notice_board.test_watch import serve_wsgi
+from tests.integration.decisions.public_minutes.minutes import PLACE, SECRET, SENSITIVE_TEXT
 from tests.unit.decisions.public_minutes.data import paragraph, public
 
 PAGE = "/protokoll/2016/2016-11-18"
@@ -36,7 +36,7 @@ OFFICE = "/sammantraden/2016-11-18/publicering"
 def published(minutes, decide_all, publish):
     """Minutes that are published with everything masked."""
 
-    def make(background=TELLING, **values):
+    def make(background=SENSITIVE_TEXT, **values):
         meeting = minutes(background)
         decide_all(meeting)
         return meeting, publish(meeting, **values)
@@ -45,8 +45,8 @@ def published(minutes, decide_all, publish):
 
 
 def test_rule_o5_nobody_reaches_minutes_that_are_not_published(client, db_session, world, minutes):
-    cycle.drafted(db_session, world, date(2016, 9, 8))
-    cycle.frozen(db_session, world, date(2016, 10, 18))
+    cycle.create_closed_meeting(db_session, world, date(2016, 9, 8))
+    cycle.create_frozen_minutes(db_session, world, date(2016, 10, 18))
     minutes("Hemligt än så länge.")
 
     for day in ("2016-09-08", "2016-10-18", "2016-11-18", "2016-12-24"):
@@ -91,7 +91,7 @@ def test_rule_gdpr_the_page_says_that_something_is_masked_and_why(client, publis
 
 
 def test_word_and_pdf_are_fetched_when_they_are_there(client, db_session, published):
-    _, made = published()
+    _, version = published()
 
     page = client.get(PAGE)
     assert "PDF-filen är inte klar än" in page.words
@@ -99,7 +99,7 @@ def test_word_and_pdf_are_fetched_when_they_are_there(client, db_session, publis
     word = client.get(f"{PAGE}/version/1/protokoll.docx")
     assert word.data[:2] == b"PK"
 
-    export = sealing.find_export(db_session, made.word_id, sealed=True)
+    export = sealing.find_export(db_session, version.word_id, sealed=True)
     file = files.store(
         db_session,
         actor=None,
@@ -119,7 +119,7 @@ def test_word_and_pdf_are_fetched_when_they_are_there(client, db_session, publis
     assert "Hämta som PDF" in client.get(PAGE).words
 
 
-def test_an_older_version_keeps_its_address_and_leads_to_the_newer(
+def test_older_version_keeps_its_url_and_links_to_the_newer(
     client, db_session, office, published, publish
 ):
     meeting, _ = published("Ring 0910-12 34 50.")
@@ -199,13 +199,13 @@ def test_minutes_are_gone_at_midnight_of_their_last_day_before_the_worker_comes(
 
 @pytest.mark.both_databases
 def test_the_search_finds_words_in_masked_minutes_and_marks_them(client, published):
-    published(TELLING + " Ärendet rör ÅTERGÅNG i arbete.")
+    published(SENSITIVE_TEXT + " Ärendet rör ÅTERGÅNG i arbete.")
 
-    found = client.get("/protokoll?sok=återgång")
+    page = client.get("/protokoll?sok=återgång")
 
-    assert "1 paragraf innehåller ”återgång”." in found.words
-    assert "<mark>ÅTERGÅNG</mark>" in found.text
-    assert f"{PAGE}#p-5" in {a.get("href") for a in found.tree.iter("a")}
+    assert "1 paragraf innehåller ”återgång”." in page.words
+    assert "<mark>ÅTERGÅNG</mark>" in page.text
+    assert f"{PAGE}#p-5" in {a.get("href") for a in page.tree.iter("a")}
     for secret in (SECRET, "070-123", "anna.persson"):
         assert (
             "Inget publicerat protokoll innehåller"
@@ -219,12 +219,12 @@ def test_the_search_finds_words_in_masked_minutes_and_marks_them(client, publish
 def test_the_search_takes_words_in_any_order_and_sums_and_numbers_as_people_write_them(
     client, published
 ):
-    _, made = published(
+    _, version = published(
         "Hyran är 480\u00a0000 kr om året från den 3 maj 2016, och lokalen ligger vid torget."
     )
-    year, serial = made.data["dnr"].split("/")
+    year, serial = version.data["dnr"].split("/")
 
-    for typed, anchor in (
+    for query, anchor in (
         ("torget lokalen", "p-5"),
         ("480000 kr", "p-5"),
         ("480.000", "p-5"),
@@ -235,12 +235,12 @@ def test_the_search_takes_words_in_any_order_and_sums_and_numbers_as_people_writ
         ("18/11 2016", "p-1"),
         ('"vid torget"', "p-5"),
         ("§5", "p-5"),
-        (made.data["dnr"], "p-1"),
+        (version.data["dnr"], "p-1"),
         (f"Dnr {year}/{int(serial)}", "p-1"),
     ):
-        found = client.get("/protokoll", query_string={"sok": typed})
-        assert f"1 paragraf innehåller ”{typed}”." in found.words
-        assert f"{PAGE}#{anchor}" in {a.get("href") for a in found.tree.iter("a")}
+        page = client.get("/protokoll", query_string={"sok": query})
+        assert f"1 paragraf innehåller ”{query}”." in page.words
+        assert f"{PAGE}#{anchor}" in {a.get("href") for a in page.tree.iter("a")}
     missed = client.get("/protokoll", query_string={"sok": '"torget vid"'})
     assert "Inget publicerat protokoll innehåller" in missed.words
 
@@ -249,19 +249,21 @@ def test_many_hits_are_cut_and_the_page_says_so(client, published, monkeypatch):
     published()
     monkeypatch.setattr(queries, "MOST_HITS", 2)
 
-    found = client.get("/protokoll?sok=e").words
+    page_text = client.get("/protokoll?sok=e").words
 
-    assert "Fler än 2 paragrafer innehåller ”e”." in found
+    assert "Fler än 2 paragrafer innehåller ”e”." in page_text
 
 
-def test_the_pages_ask_a_fixed_number_of_questions(client, published, counting):
+def test_public_pages_stay_within_their_query_budgets(client, published, counting):
     published()
     for address, most in (("/protokoll", 4), (PAGE, 7), ("/protokoll?sok=insats", 2)):
         client.get(address)
         with counting() as statements:
             client.get(address)
-        asked = [one for one in statements if one.lstrip().upper().startswith("SELECT")]
-        assert len(asked) <= most, (address, asked)
+        selects = [
+            statement for statement in statements if statement.lstrip().upper().startswith("SELECT")
+        ]
+        assert len(selects) <= most, (address, selects)
 
 
 def test_the_start_page_and_the_public_menu_lead_to_the_archive(client, published):
@@ -286,26 +288,28 @@ def test_rule_k20_the_watch_sees_a_notice_whose_minutes_are_published(app, db_se
     (notice,) = notice_board.list_meeting_postings(db_session, meeting.id)
     db_session.commit()
 
-    with answering(app) as server:
+    with serve_wsgi(app) as server:
         assert (
             probe_public_url(f"http://127.0.0.1:{server.server_port}", [notice.id])
             is ProbeResult.SHOWN
         )
 
 
-def test_rule_unl_a_correction_is_told_at_once_and_stands_at_its_paragraph_in_the_next_version(
+def test_rule_unl_correction_is_flagged_at_once_and_printed_in_the_next_version(
     client, db_session, office, published, publish, clock
 ):
     meeting, _ = published("Ingenting.")
     clock.stop("2016-12-05T10:00")
-    correct(db_session, office, meeting, 5, was="31 mars 2017", should_be="31 mars 2018")
-    correct(db_session, office, meeting, 5, was="Maj Lindell", should_be="Maj Lindel", serial=2)
+    add_correction(db_session, office, meeting, 5, was="31 mars 2017", should_be="31 mars 2018")
+    add_correction(
+        db_session, office, meeting, 5, was="Maj Lindell", should_be="Maj Lindel", serial=2
+    )
 
     (waiting,) = queries.list_awaiting_publication(db_session, date(2017, 1, 1))
     assert waiting.published
-    told = client.get(PAGE).words
-    assert "§ 5 rättades måndag 5 december 2016." in told
-    assert "31 mars 2018" not in told
+    page_text = client.get(PAGE).words
+    assert "§ 5 rättades måndag 5 december 2016." in page_text
+    assert "31 mars 2018" not in page_text
 
     publish(meeting)
     assert queries.list_awaiting_publication(db_session, date(2017, 1, 1)) == []
@@ -316,11 +320,11 @@ def test_rule_unl_a_correction_is_told_at_once_and_stands_at_its_paragraph_in_th
     assert client.get(f"{PAGE}/version/1").status_code == 200
 
 
-def correct(session, office, meeting, number, *, was, should_be, **values):
+def add_correction(session, office, meeting, number, *, was, should_be, **values):
     """Insert a rättelse directly, as the correction service would."""
     version = minutes_queries.find_current_version(session, meeting.id)
     paragraph = next(
-        one for one in minutes_queries.list_paragraphs(session, meeting.id) if one.number == number
+        row for row in minutes_queries.list_paragraphs(session, meeting.id) if row.number == number
     )
     session.add(
         Correction(
@@ -343,38 +347,42 @@ def correct(session, office, meeting, number, *, was, should_be, **values):
 
 
 @pytest.mark.both_databases
-def test_what_cites_a_decision_gets_the_address_of_its_published_paragraph(
+def test_cited_decision_resolves_to_the_url_of_its_published_paragraph(
     app, db_session, minutes, decide_all, publish
 ):
     meeting = minutes("Utan personuppgifter.")
     case_id = next(
-        one.case_id for one in cycle.facts(db_session, meeting).paragraphs if one.case_id
+        row.case_id
+        for row in cycle.load_minutes_facts(db_session, meeting).paragraphs
+        if row.case_id
     )
     [record] = [
-        one for one in register.list_records(db_session, case_id) if "Beslut" in one.content
+        row for row in register.list_records(db_session, case_id) if "Beslut" in row.content
     ]
     label = record.content.partition("Beslut ")[2].partition(",")[0]
     cited = {DecisionCited(record.id, label)}
 
-    def pages():
+    def map_urls():
         with app.test_request_context():
             answers = decisions_published(db_session, cited)
-            return {one: place for found in answers for one, place in found.items()}
+            return {decision: url for answer in answers for decision, url in answer.items()}
 
-    assert pages() == {}
+    assert map_urls() == {}
     decide_all(meeting)
     publish(meeting)
-    [address] = pages().values()
+    [address] = map_urls().values()
     assert address == f"{PAGE}#p-{label.removeprefix('§ ')}"
 
 
-def test_rule_o3_a_case_that_is_marked_afterwards_tells_the_office_what_is_published(
+def test_rule_o3_case_marked_after_publishing_warns_the_office(
     db_session, client, sign_in, published
 ):
     meeting, _ = published("Utan personuppgifter.")
     sign_in(client, Role.ADMINISTRATOR)
     case_id = next(
-        one.case_id for one in cycle.facts(db_session, meeting).paragraphs if one.case_id
+        row.case_id
+        for row in cycle.load_minutes_facts(db_session, meeting).paragraphs
+        if row.case_id
     )
     assert OFFICE not in client.get(f"/diarium/{case_id}").text
 
@@ -386,7 +394,7 @@ def test_rule_o3_a_case_that_is_marked_afterwards_tells_the_office_what_is_publi
 
 def test_a_bracket_left_open_marks_nothing_and_hides_no_mask(app):
     headings = {1: "Om [maskat: a", 2: "Om b] och [maskat: c [maskat: personnummer]"}
-    data = public(*(paragraph(number, rubrik=one) for number, one in headings.items()))
+    data = public(*(paragraph(number, rubrik=heading) for number, heading in headings.items()))
 
     with app.test_request_context():
         text = render_minutes_html(data)

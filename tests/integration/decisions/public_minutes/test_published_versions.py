@@ -12,20 +12,20 @@ from app.decisions.public_minutes.models import PublishedVersion
 from app.documents.sealing import queries as sealing
 from tests.integration.decisions.public_minutes.minutes import (
     PLACE,
-    TELLING,
+    SENSITIVE_TEXT,
+    catch_error,
     decide,
-    refusal,
-    written_with,
+    draft_with_background,
 )
 
 
-def test_a_new_version_that_masks_more_takes_the_earlier_one_away(
+def test_new_version_that_masks_more_unpublishes_the_earlier_one(
     db_session, office, minutes, publish, decide_all
 ):
-    meeting = minutes(TELLING)
+    meeting = minutes(SENSITIVE_TEXT)
     decide_all(meeting)
     first = publish(meeting)
-    assert refusal(publish, meeting) == ("disclosure.same", None)
+    assert catch_error(publish, meeting) == ("disclosure.same", None)
     services.mask_by_hand(
         db_session,
         actor=office,
@@ -57,12 +57,12 @@ def test_a_new_version_that_shows_more_lets_the_earlier_one_stay(
 
 
 def test_the_pdf_is_asked_for_when_the_minutes_are_published(db_session, minutes, publish):
-    made = publish(minutes("Ingenting."))
+    version = publish(minutes("Ingenting."))
 
-    assert sealing.find_export(db_session, made.word_id, sealed=True) is not None
+    assert sealing.find_export(db_session, version.word_id, sealed=True) is not None
 
 
-def test_minutes_are_taken_away_with_a_reason_all_versions_at_once(
+def test_unpublishing_requires_a_reason_and_allows_republishing(
     db_session, office, minutes, publish
 ):
     meeting = minutes("Ingenting.")
@@ -72,32 +72,30 @@ def test_minutes_are_taken_away_with_a_reason_all_versions_at_once(
             db_session, actor=office, meeting_id=meeting.id, reason=reason
         )
 
-    assert refusal(act, "Fel") == ("disclosure.not_published", None)
-    made = publish(meeting)
-    assert refusal(act, "  ") == ("disclosure.no_unpublish_reason", "reason")
+    assert catch_error(act, "Fel") == ("disclosure.not_published", None)
+    version = publish(meeting)
+    assert catch_error(act, "  ") == ("disclosure.no_unpublish_reason", "reason")
     act("Publicerat av misstag")
-    assert made.unpublish_reason == "Publicerat av misstag"
-    assert made.unpublished_by == office.name
+    assert version.unpublish_reason == "Publicerat av misstag"
+    assert version.unpublished_by == office.name
     again = publish(meeting)
     assert (again.number, again.unpublished_at) == (2, None)
 
 
-def test_the_worker_takes_away_what_has_been_published_for_its_time(
-    db_session, minutes, publish, clock
-):
-    made = publish(minutes("Ingenting."), unpublish_on=date(2016, 12, 1))
+def test_worker_unpublishes_expired_versions(db_session, minutes, publish, clock):
+    version = publish(minutes("Ingenting."), unpublish_on=date(2016, 12, 1))
     services.unpublish_expired(db_session)
-    assert made.unpublished_at is None
+    assert version.unpublished_at is None
 
     clock.stop("2016-12-01T00:05")
     services.unpublish_expired(db_session)
-    ended = made.unpublished_at
+    ended = version.unpublished_at
     clock.stop("2016-12-02T00:05")
     services.unpublish_expired(db_session)
 
     assert ended is not None
-    assert made.unpublished_at == ended
-    assert made.unpublished_by == "Klubba"
+    assert version.unpublished_at == ended
+    assert version.unpublished_by == "Klubba"
 
 
 def test_the_charter_says_how_long_minutes_are_published(db_session, world, minutes):
@@ -105,7 +103,7 @@ def test_the_charter_says_how_long_minutes_are_published(db_session, world, minu
 
 
 def test_what_was_published_is_verified_against_the_log(db_session, minutes, publish, decide_all):
-    meeting = minutes(TELLING)
+    meeting = minutes(SENSITIVE_TEXT)
     decide_all(meeting)
     publish(meeting)
 
@@ -116,32 +114,32 @@ def test_what_was_published_is_verified_against_the_log(db_session, minutes, pub
 
 def test_published_versions_are_those_of_the_frozen_minutes(db_session, minutes, publish):
     meeting = minutes("Ingenting.")
-    made = publish(meeting)
+    version = publish(meeting)
 
     row = db_session.scalars(select(PublishedVersion)).one()
     assert row.minutes_version.file_version.data["paragrafer"][PLACE]["bakgrund"] == [
         {"stycke": "Ingenting."}
     ]
-    assert made.paragraphs == "§§ 1–8"
-    assert len(made.published_paragraphs) == 8
+    assert version.paragraphs == "§§ 1–8"
+    assert len(version.published_paragraphs) == 8
 
 
-def test_an_unwritten_meeting_is_not_gathered(db_session, world):
-    meeting = written_with(db_session, world, "Ingenting.")
+def test_draft_minutes_cannot_be_loaded_for_masking(db_session, world):
+    meeting = draft_with_background(db_session, world, "Ingenting.")
 
-    assert refusal(services.load_masking_review, db_session, meeting.id) == (
+    assert catch_error(services.load_masking_review, db_session, meeting.id) == (
         "disclosure.not_attested",
         None,
     )
 
 
 def test_what_was_published_without_a_seal_gets_one(db_session, minutes, publish):
-    made = publish(minutes("Ingenting."))
-    asked = sealing.find_export(db_session, made.word_id, sealed=True)
-    asked.sealed = False  # as earlier versions asked
+    version = publish(minutes("Ingenting."))
+    export = sealing.find_export(db_session, version.word_id, sealed=True)
+    export.sealed = False  # as earlier versions asked
     db_session.flush()
 
     services.seal_published(db_session)
     services.seal_published(db_session)
 
-    assert sealing.find_export(db_session, made.word_id, sealed=True) is not None
+    assert sealing.find_export(db_session, version.word_id, sealed=True) is not None

@@ -22,9 +22,9 @@ from tests.factories import cycle
 from tests.integration.decisions.public_minutes.minutes import (
     PLACE,
     SECRET,
-    TELLING,
+    SENSITIVE_TEXT,
+    catch_error,
     decide,
-    refusal,
 )
 
 PROVISION = "26 kap. 1 § OSL"
@@ -33,30 +33,30 @@ PROVISION = "26 kap. 1 § OSL"
 def test_rule_o5_minutes_are_published_only_when_everybody_has_signed(
     db_session, world, office, minutes
 ):
-    meeting, _ = cycle.frozen(db_session, world)
+    meeting, _ = cycle.create_frozen_minutes(db_session, world)
 
-    assert refusal(services.load_masking_review, db_session, meeting.id) == (
+    assert catch_error(services.load_masking_review, db_session, meeting.id) == (
         "disclosure.not_attested",
         None,
     )
 
 
 def test_rule_gdpr_everything_that_may_be_private_waits_for_a_person(db_session, office, minutes):
-    meeting = minutes(TELLING)
-    treatment = services.load_masking_review(db_session, meeting.id)
+    meeting = minutes(SENSITIVE_TEXT)
+    review = services.load_masking_review(db_session, meeting.id)
 
-    assert [(one.kind, one.text) for one in treatment.left] == [
+    assert [(finding.kind, finding.text) for finding in review.left] == [
         (Kind.PERSONAL_NUMBER, SECRET),
         (Kind.TELEPHONE, "070-123 45 67"),
         (Kind.EMAIL, "anna.persson@post.example"),
     ]
-    assert {one.where for one in treatment.left} == {"§ 5, Bakgrund"}
+    assert {finding.where for finding in review.left} == {"§ 5, Bakgrund"}
 
 
 def test_rule_gdpr_nothing_is_published_while_anything_is_undecided(
     db_session, office, minutes, publish
 ):
-    meeting = minutes(TELLING)
+    meeting = minutes(SENSITIVE_TEXT)
 
     with pytest.raises(DomainError) as refused:
         publish(meeting)
@@ -66,11 +66,11 @@ def test_rule_gdpr_nothing_is_published_while_anything_is_undecided(
     assert queries.list_all_versions(db_session) == []
 
 
-def test_rule_gdpr_what_stands_needs_a_reason(db_session, office, minutes):
-    meeting = minutes(TELLING)
+def test_rule_gdpr_leaving_a_finding_visible_needs_a_reason(db_session, office, minutes):
+    meeting = minutes(SENSITIVE_TEXT)
 
     def act(kind, verdict, **words):
-        return refusal(decide, db_session, office, meeting, kind, verdict, **words)
+        return catch_error(decide, db_session, office, meeting, kind, verdict, **words)
 
     assert act(Kind.PERSONAL_NUMBER, Verdict.STAND) == ("disclosure.no_other_number", "reason")
     assert act(Kind.TELEPHONE, Verdict.STAND) == ("disclosure.no_reason", "reason")
@@ -101,18 +101,22 @@ def test_rule_gdpr_what_only_looks_like_a_personnummer_may_be_published_and_is_l
         Verdict.STAND,
         reason="Det är ett serienummer",
     )
-    made = publish(meeting)
+    version = publish(meeting)
 
-    assert "811228-9874" in str(made.data)
-    assert [one.findings for one in services.verify_published(db_session)] == [()]
-    told = [one.sentence for one in db_session.scalars(select(AuditEntry))]
-    assert [one for one in told if "lät ett personnummer stå kvar i § 5, Bakgrund" in one]
+    assert "811228-9874" in str(version.data)
+    assert [verification.findings for verification in services.verify_published(db_session)] == [()]
+    sentences = [entry.sentence for entry in db_session.scalars(select(AuditEntry))]
+    assert [
+        sentence
+        for sentence in sentences
+        if "lät ett personnummer stå kvar i § 5, Bakgrund" in sentence
+    ]
 
 
 def test_rule_gdpr_no_masked_word_is_left_in_what_is_published_nor_in_the_log(
     db_session, office, minutes, publish, decide_all
 ):
-    meeting = minutes(TELLING)
+    meeting = minutes(SENSITIVE_TEXT)
     decide_all(meeting)
     services.mask_by_hand(
         db_session,
@@ -124,10 +128,10 @@ def test_rule_gdpr_no_masked_word_is_left_in_what_is_published_nor_in_the_log(
         kind=Kind.PERSONAL_DATA,
         reason="Hemadress",
     )
-    made = publish(meeting)
+    version = publish(meeting)
 
     secret = [SECRET, "070-123 45 67", "anna.persson@post.example", "Strandvägen"]
-    word = files.read_content(made.word)
+    word = files.read_content(version.word)
     with zipfile.ZipFile(BytesIO(word)) as package:
         parts = "".join(
             package.read(name).decode("utf-8", "replace") for name in package.namelist()
@@ -139,9 +143,9 @@ def test_rule_gdpr_no_masked_word_is_left_in_what_is_published_nor_in_the_log(
         f"{row.key} {row.path} {row.reason} {row.provision}"
         for row in db_session.scalars(select(Masking)).all()
     )
-    for text in (str(made.data), parts, log, rows):
+    for text in (str(version.data), parts, log, rows):
         assert not [word for word in secret if word in text]
-    assert "[maskat: personnummer]" in str(made.data)
+    assert "[maskat: personnummer]" in str(version.data)
     assert "[maskat: personuppgift]" in parts
     assert "maskade ett personnummer i § 5, Bakgrund inför publiceringen" in log
 
@@ -149,9 +153,9 @@ def test_rule_gdpr_no_masked_word_is_left_in_what_is_published_nor_in_the_log(
 def test_rule_gdpr_the_word_file_says_its_title_and_language_and_nothing_else(
     db_session, minutes, publish
 ):
-    made = publish(minutes("Ingenting."))
+    version = publish(minutes("Ingenting."))
 
-    with zipfile.ZipFile(BytesIO(files.read_content(made.word))) as package:
+    with zipfile.ZipFile(BytesIO(files.read_content(version.word))) as package:
         names = package.namelist()
         core = package.read("docProps/core.xml").decode()
         app = package.read("docProps/app.xml").decode()
@@ -170,7 +174,7 @@ def test_rule_gdpr_the_word_file_says_its_title_and_language_and_nothing_else(
     assert dates == {(1980, 1, 1, 0, 0, 0)}
 
 
-def test_rule_gdpr_signatures_are_left_out_and_told_in_words(db_session, minutes, publish):
+def test_rule_gdpr_signatures_are_replaced_by_a_text_line(db_session, minutes, publish):
     data = publish(minutes("Ingenting.")).data
 
     assert not {"underskrifter", "signatarer", "anslag", "deltagande"} & set(data)
@@ -190,15 +194,17 @@ def test_rule_o3_a_paragraph_behind_closed_doors_is_masked_as_a_whole_or_tried(
     assert finding.grounds == ("Ärendet behandlades inom stängda dörrar.",)
 
     def act(verdict, **words):
-        return refusal(decide, db_session, office, meeting, Kind.CONFIDENTIALITY, verdict, **words)
+        return catch_error(
+            decide, db_session, office, meeting, Kind.CONFIDENTIALITY, verdict, **words
+        )
 
     assert act(Verdict.MASK) == ("disclosure.no_provision", "provision")
     assert act(Verdict.STAND) == ("disclosure.no_trial", "reason")
     decide(db_session, office, meeting, Kind.CONFIDENTIALITY, Verdict.MASK, provision=PROVISION)
-    one = publish(meeting).data["paragrafer"][PLACE]
-    assert one["rubrik"] == f"[maskat: sekretess, {PROVISION}]"
-    assert one["bakgrund"] == [{"stycke": f"[maskat: sekretess, {PROVISION}]"}]
-    assert (one["nummer"], one["beslut"], one["narvaro"]) == ("§ 5", [], [])
+    paragraph = publish(meeting).data["paragrafer"][PLACE]
+    assert paragraph["rubrik"] == f"[maskat: sekretess, {PROVISION}]"
+    assert paragraph["bakgrund"] == [{"stycke": f"[maskat: sekretess, {PROVISION}]"}]
+    assert (paragraph["nummer"], paragraph["beslut"], paragraph["narvaro"]) == ("§ 5", [], [])
 
 
 def test_rule_o3_a_mark_in_the_register_asks_and_a_new_one_asks_again(
@@ -229,20 +235,24 @@ def test_rule_o3_a_mark_in_the_register_asks_and_a_new_one_asks_again(
     assert again.provision == "25 kap. 1 § OSL"
 
 
-def test_what_is_undone_waits_again(db_session, office, minutes, publish, decide_all):
-    meeting = minutes(TELLING)
+def test_undone_decision_makes_the_finding_undecided_again(
+    db_session, office, minutes, publish, decide_all
+):
+    meeting = minutes(SENSITIVE_TEXT)
     decide_all(meeting)
     key = services.load_masking_review(db_session, meeting.id).found[0].key
 
     services.undo_masking_decision(db_session, actor=office, meeting_id=meeting.id, key=key)
 
-    assert [one.key for one in services.load_masking_review(db_session, meeting.id).left] == [key]
-    assert refusal(publish, meeting) == ("disclosure.undecided", None)
-    again = refusal(
+    assert [
+        finding.key for finding in services.load_masking_review(db_session, meeting.id).left
+    ] == [key]
+    assert catch_error(publish, meeting) == ("disclosure.undecided", None)
+    again = catch_error(
         services.undo_masking_decision, db_session, actor=office, meeting_id=meeting.id, key=key
     )
     assert again == ("disclosure.unknown", None)
-    unknown = refusal(
+    unknown = catch_error(
         services.decide_finding,
         db_session,
         actor=office,
@@ -253,11 +263,11 @@ def test_what_is_undone_waits_again(db_session, office, minutes, publish, decide
     assert unknown == ("disclosure.unknown", None)
 
 
-def test_a_passage_masked_by_hand_has_to_stand_there(db_session, office, minutes):
-    meeting = minutes(TELLING)
+def test_manual_mask_is_refused_for_absent_text_or_invalid_input(db_session, office, minutes):
+    meeting = minutes(SENSITIVE_TEXT)
 
     def mask(**values):
-        return refusal(
+        return catch_error(
             services.mask_by_hand,
             db_session,
             **{
@@ -283,7 +293,7 @@ def test_what_was_not_previewed_is_not_published(db_session, office, minutes):
     meeting = minutes("Ingenting.")
 
     def act(**values):
-        return refusal(
+        return catch_error(
             services.publish_minutes,
             db_session,
             **{

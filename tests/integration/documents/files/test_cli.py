@@ -19,13 +19,13 @@ PROPERTIES = Properties("Bevis", "", "", "Förbundet", MADE)
 
 
 @pytest.fixture
-def run(app, db_session, monkeypatch):
+def run_documents_command(app, db_session, monkeypatch):
     """Run a command, with renderers of the test's own."""
     monkeypatch.setattr(rendering, "_renderers", {})
     return lambda *words: app.test_cli_runner().invoke(args=["documents", *words])
 
 
-def test_a_document_is_written_to_a_file(run, tmp_path):
+def test_a_document_is_written_to_a_file(run_documents_command, tmp_path):
     def proof(session, day, paragraph):
         context = {"organ": "Styrelsen", "sammantradesdatum": day.isoformat()}
         rendered = services.render_document(session, ANSLAGSBEVIS, context, PROPERTIES)
@@ -33,67 +33,67 @@ def test_a_document_is_written_to_a_file(run, tmp_path):
 
     services.register_renderer("anslagsbevis", proof)
     folder = tmp_path / "ny" / "mapp"
-    done = run(
+    command_run = run_documents_command(
         "render", "anslagsbevis", "--meeting", DAY, "--paragraph", "62", "--out", str(folder)
     )
 
-    assert done.exit_code == 0, done.output
+    assert command_run.exit_code == 0, command_run.output
     assert (folder / "bevis-62.docx").read_bytes()[:2] == b"PK"
-    assert done.stdout.strip() == str(folder / "bevis-62.docx")
-    assert "Saknas: " in done.stderr
+    assert command_run.stdout.strip() == str(folder / "bevis-62.docx")
+    assert "Saknas: " in command_run.stderr
 
 
 @pytest.mark.parametrize("day", ["2017-06-31", "i fredags"])
-def test_a_day_that_does_not_exist_is_refused(run, tmp_path, day):
-    done = run("render", "protokoll", "--meeting", day, "--out", str(tmp_path))
+def test_a_day_that_does_not_exist_is_refused(run_documents_command, tmp_path, day):
+    done = run_documents_command("render", "protokoll", "--meeting", day, "--out", str(tmp_path))
 
     assert done.exit_code == 2
     assert ("finns inte" if day.startswith("2017") else "år-månad-dag") in done.output
 
 
-def test_a_kind_that_nobody_makes_is_refused_with_those_that_exist(run, tmp_path):
+def test_unknown_document_kind_error_lists_the_known_kinds(run_documents_command, tmp_path):
     services.register_renderer("protokoll", lambda *_args: None)
 
-    done = run("render", "brev", "--meeting", DAY, "--out", str(tmp_path))
+    command_run = run_documents_command("render", "brev", "--meeting", DAY, "--out", str(tmp_path))
 
-    assert done.exit_code == 1
-    assert "Välj mellan: protokoll." in done.output
+    assert command_run.exit_code == 1
+    assert "Välj mellan: protokoll." in command_run.output
 
 
-def test_a_day_without_a_meeting_is_refused(run, tmp_path):
+def test_a_day_without_a_meeting_is_refused(run_documents_command, tmp_path):
     def nothing(_session, _day, _paragraph):
         raise NotFound
 
     services.register_renderer("protokoll", nothing)
-    done = run("render", "protokoll", "--meeting", DAY, "--out", str(tmp_path))
+    done = run_documents_command("render", "protokoll", "--meeting", DAY, "--out", str(tmp_path))
 
     assert done.exit_code == 1
     assert DAY in done.output
 
 
-def test_a_refusal_of_the_domain_is_shown_in_words(run, tmp_path):
+def test_a_refusal_of_the_domain_is_shown_in_words(run_documents_command, tmp_path):
     def refuse(_session, _day: date, _paragraph):
         raise DomainError("documents.no_file")
 
     services.register_renderer("protokoll", refuse)
-    done = run("render", "protokoll", "--meeting", DAY, "--out", str(tmp_path))
+    done = run_documents_command("render", "protokoll", "--meeting", DAY, "--out", str(tmp_path))
 
     assert (done.exit_code, done.output) == (1, "Error: Välj en fil.\n")
 
 
-def test_the_templates_are_in_order(run):
-    done = run("check")
+def test_the_templates_are_in_order(run_documents_command):
+    done = run_documents_command("check")
 
     assert done.exit_code == 0, done.output
     assert done.output.splitlines() == [f"{kind.template}: i ordning" for kind in KINDS.values()]
 
 
-def test_what_is_wrong_with_a_template_is_listed(run, tmp_path, monkeypatch):
+def test_what_is_wrong_with_a_template_is_listed(run_documents_command, tmp_path, monkeypatch):
     shutil.copytree(services.TEMPLATES, tmp_path / "mallar")
     monkeypatch.setattr(templates, "TEMPLATES", tmp_path / "mallar")
     (tmp_path / "mallar" / ANSLAGSBEVIS.template).write_bytes(b"ingen mall")
 
-    done = run("check")
+    done = run_documents_command("check")
 
     assert done.exit_code == 1
     assert "publication/anslagsbevis.docx: behöver rättas" in done.output
@@ -112,36 +112,39 @@ def test_the_server_refuses_to_start_with_a_faulty_template(tmp_path, monkeypatc
 
 
 def test_a_template_that_the_office_has_restyled_is_used_instead_of_the_delivered(
-    run, tmp_path, monkeypatch
+    run_documents_command, tmp_path, monkeypatch
 ):
     monkeypatch.setenv("KLUBBA_HOME", str(tmp_path))
     delivered = services.read_disk_template(PROTOKOLL)
 
-    copied = run("restyle", "protokoll", "kallelse")
+    copied = run_documents_command("restyle", "protokoll", "kallelse")
 
-    own = tmp_path / "docs_templates" / PROTOKOLL.template
-    assert copied.output.splitlines()[0] == str(own)
-    assert own.read_bytes() == delivered
+    custom_path = tmp_path / "docs_templates" / PROTOKOLL.template
+    assert copied.output.splitlines()[0] == str(custom_path)
+    assert custom_path.read_bytes() == delivered
     other = (services.TEMPLATES / ANSLAGSBEVIS.template).read_bytes()
-    own.write_bytes(other)
+    custom_path.write_bytes(other)
     assert services.read_disk_template(PROTOKOLL) == other
     assert services.read_disk_template(ANSLAGSBEVIS) == other  # has no copy
-    run("restyle")
-    assert own.read_bytes() == other  # what somebody has restyled is never written over
+    run_documents_command("restyle")
+    assert custom_path.read_bytes() == other  # what somebody has restyled is never written over
     assert len(list(tmp_path.rglob("*.docx"))) == len(KINDS)
 
-    checked = run("check")
+    checked = run_documents_command("check")
 
     assert checked.exit_code == 1
-    assert f"{own}: behöver rättas" in checked.output
-    with pytest.raises(SystemExit, match=str(own)):
+    assert f"{custom_path}: behöver rättas" in checked.output
+    with pytest.raises(SystemExit, match=str(custom_path)):
         services.exit_on_invalid_templates()
 
 
-def test_a_folder_that_cannot_hold_templates_is_told_in_a_sentence(run, tmp_path, monkeypatch):
+def test_unusable_template_folder_gives_a_clear_error(run_documents_command, tmp_path, monkeypatch):
     (tmp_path / "file").write_text("")
     monkeypatch.setenv("KLUBBA_HOME", str(tmp_path / "file"))
 
-    done = run("restyle", "protokoll")
+    command_run = run_documents_command("restyle", "protokoll")
 
-    assert (done.exit_code, done.output[:33]) == (1, "Error: Mallen kan inte kopieras: ")
+    assert (command_run.exit_code, command_run.output[:33]) == (
+        1,
+        "Error: Mallen kan inte kopieras: ",
+    )

@@ -39,12 +39,16 @@ def store(session, **values) -> FileVersion:
 def test_a_stored_file_is_found_again_by_its_fingerprint(db_session, clock):
     version = store(db_session, filename="C:\\mapp\\Årets budget.pdf", data={"år": 2017})
 
-    found = queries.get_file_version(db_session, version.id)
-    assert found.sha256 == hashlib.sha256(PDF).hexdigest()
-    assert (found.size, found.number, found.filename) == (len(PDF), 1, "Årets budget.pdf")
-    assert found.document.title == "Budget"
-    assert found.data == {"år": 2017}
-    assert services.read_content(found) == PDF
+    loaded_version = queries.get_file_version(db_session, version.id)
+    assert loaded_version.sha256 == hashlib.sha256(PDF).hexdigest()
+    assert (loaded_version.size, loaded_version.number, loaded_version.filename) == (
+        len(PDF),
+        1,
+        "Årets budget.pdf",
+    )
+    assert loaded_version.document.title == "Budget"
+    assert loaded_version.data == {"år": 2017}
+    assert services.read_content(loaded_version) == PDF
 
 
 def test_who_stored_it_is_noted(db_session, clock):
@@ -118,9 +122,9 @@ def test_a_file_is_handed_out_under_its_own_name(app, name: str, header: str):
 
 def test_a_renderer_gets_the_day_and_the_paragraph(db_session, monkeypatch):
     monkeypatch.setattr(rendering, "_renderers", {})
-    seen = []
-    services.register_renderer("prov", lambda *args: seen.append(args[1:]))
+    calls = []
+    services.register_renderer("prov", lambda *args: calls.append(args[1:]))
 
     services.render_for_meeting(db_session, "prov", day=date(2016, 11, 18), paragraph=62)
 
-    assert seen == [(date(2016, 11, 18), 62)]
+    assert calls == [(date(2016, 11, 18), 62)]

@@ -39,7 +39,7 @@ from app.documents.kinds.year import ENKAT
 from app.documents.word.prose import layout_blocks
 from app.kernel.http.components import ComponentsExtension
 from app.kernel.http.ui import FILTERS
-from tests.support.page_lint import problems, text_of
+from tests.support.page_lint import list_problems, text_of
 
 ROOT = Path(__file__).parents[4]
 PAGES = {
@@ -97,7 +97,7 @@ def templates() -> Environment:
     return environment
 
 
-def page(name: str, data: dict[str, Any]) -> str:
+def render_page(name: str, data: dict[str, Any]) -> str:
     partial = templates().get_template(PAGES[KINDS[name]]).render(d=data)
     return (
         '<!DOCTYPE html><html lang="sv"><head><title>Dokument</title></head>'
@@ -105,65 +105,67 @@ def page(name: str, data: dict[str, Any]) -> str:
     )
 
 
-def sample(name: str) -> dict[str, Any]:
+def load_sample(name: str) -> dict[str, Any]:
     data: dict[str, Any] = json.loads((ROOT / "docs_templates" / KINDS[name].sample).read_text())
     return data
 
 
-def words(html: str) -> str:
+def extract_text(html: str) -> str:
     return text_of(html5lib.parse(html, namespaceHTMLElements=False))
 
 
 @every_page
 @pytest.mark.parametrize("full", [True, False])
 def test_the_page_is_sound_html(name: str, full: bool) -> None:
-    html = page(name, sample(name) if full else EMPTY)
-    assert problems(html, resolves=lambda _path, _method: True) == []
+    html = render_page(name, load_sample(name) if full else EMPTY)
+    assert list_problems(html, resolves=lambda _path, _method: True) == []
 
 
 @every_page
 def test_what_is_missing_is_a_dash(name: str) -> None:
-    assert "—" in words(page(name, EMPTY))
-    assert "—" not in words(page(name, sample(name)))
+    assert "—" in extract_text(render_page(name, EMPTY))
+    assert "—" not in extract_text(render_page(name, load_sample(name)))
 
 
 def test_each_paragraph_is_a_section_that_can_be_linked_to() -> None:
-    root = html5lib.parse(page("protokoll", sample("protokoll")), namespaceHTMLElements=False)
+    root = html5lib.parse(
+        render_page("protokoll", load_sample("protokoll")), namespaceHTMLElements=False
+    )
     headings = {e.get("id"): text_of(e) for e in root.iter("h2") if e.get("id")}
     assert headings["p62"] == "§ 62 Förlängning av projekttiden för tre projekt"
     assert len(headings) == 14
 
 
 def test_att_satser_are_a_list_and_follow_what_introduces_them() -> None:
-    text = words(page("protokoll", sample("protokoll")))
+    text = extract_text(render_page("protokoll", load_sample("protokoll")))
     assert "Samordningsförbundet beslutar: att förlänga projekttiden för Aktivitetscoach" in text
 
 
 def test_bullets_that_follow_each_other_are_one_list() -> None:
-    data = sample("protokoll")
+    data = load_sample("protokoll")
     blocks = [{"punkt": "a"}, {"punkt": "b"}, {"stycke": "c"}, {"punkt": "d"}]
     data["paragrafer"] = [{**data["paragrafer"][0], "bakgrund": blocks}]
-    root = html5lib.parse(page("protokoll", data), namespaceHTMLElements=False)
+    root = html5lib.parse(render_page("protokoll", data), namespaceHTMLElements=False)
     assert [[text_of(li) for li in ul] for ul in root.iter("ul")] == [["a", "b"], ["d"]]
 
 
 def test_the_decision_can_come_first() -> None:
-    data = sample("protokoll")
+    data = load_sample("protokoll")
     for first in (True, False):
-        text = words(page("protokoll", {**data, "beslut_forst": first}))
+        text = extract_text(render_page("protokoll", {**data, "beslut_forst": first}))
         background, decision = "Medlemssamråd har hållits", "redaktionella ändringar"
         assert (text.index(decision) < text.index(background)) is first
         assert text.count(decision) == 1
 
 
 def test_a_revised_summons_says_what_changed() -> None:
-    assert "Reviderad 2017-02-20" in words(page("kallelse", sample("kallelse")))
-    first = {**sample("kallelse"), "reviderad": ""}
-    assert "Reviderad" not in words(page("kallelse", first))
+    assert "Reviderad 2017-02-20" in extract_text(render_page("kallelse", load_sample("kallelse")))
+    first = {**load_sample("kallelse"), "reviderad": ""}
+    assert "Reviderad" not in extract_text(render_page("kallelse", first))
 
 
 def test_markup_in_the_data_is_text() -> None:
-    data = {**sample("anslagsbevis"), "inledning": "<script>alert(1)</script>"}
-    html = page("anslagsbevis", data)
+    data = {**load_sample("anslagsbevis"), "inledning": "<script>alert(1)</script>"}
+    html = render_page("anslagsbevis", data)
     assert "<script>" not in html
-    assert "<script>alert(1)</script>" in words(html)
+    assert "<script>alert(1)</script>" in extract_text(html)

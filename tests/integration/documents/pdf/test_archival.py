@@ -32,7 +32,7 @@ pytestmark = [
 CREATED = datetime(2016, 11, 28, 13, 5, 0, tzinfo=UTC)
 
 
-def word(kind: DocumentKind, data=None, template=None) -> bytes:
+def render_word(kind: DocumentKind, data=None, template=None) -> bytes:
     properties = Properties("Räksmörgås på kansliet", "Ämne", "ord", "Förbundet", CREATED)
     template = template or files.read_disk_template(kind)
     data = files.load_sample(kind) if data is None else data
@@ -40,71 +40,77 @@ def word(kind: DocumentKind, data=None, template=None) -> bytes:
 
 
 @cache
-def example_of(kind: DocumentKind) -> bytes:
-    return to_archival_pdf(word(kind))
+def make_example_pdf(kind: DocumentKind) -> bytes:
+    return to_archival_pdf(render_word(kind))
 
 
-def faults(content: bytes) -> list[str]:
+def list_conformance_failures(content: bytes) -> list[str]:
     reports = [page.validate_pdf_bytes(content, profile=profile) for profile in ("2b", "ua1")]
-    return [f"{fault.rule_id} {fault.message}" for r in reports for fault in r.failures]
+    return [f"{fault.rule_id} {fault.message}" for report in reports for fault in report.failures]
 
 
 @pytest.mark.parametrize(
     "letterhead",
-    [None, letterheads.WITH_TABLE.read_bytes, letterheads.floating],
+    [None, letterheads.WITH_TABLE.read_bytes, letterheads.build_floating_letterhead],
     ids=["logotype", "table", "floating"],
 )
-def test_the_offices_look_holds_for_the_archive_and_for_screen_readers(app, letterhead):
+def test_branded_document_conforms_to_pdfa_and_pdfua(app, letterhead):
     kind, emblem = KINDS["kallelse"], clean_logotype(letterheads.LOGOTYPE.read_bytes())
-    kept = clean_letterhead(letterhead())[0] if letterhead else None
+    cleaned_letterhead = clean_letterhead(letterhead())[0] if letterhead else None
     plain = files.read_disk_template(kind)
-    dressed = branding.apply_branding(plain, plain, branding.Branding("Förbundet", emblem, kept))
+    branded = branding.apply_branding(
+        plain, plain, branding.Branding("Förbundet", emblem, cleaned_letterhead)
+    )
 
-    made = to_archival_pdf(word(kind, template=dressed))
+    pdf_content = to_archival_pdf(render_word(kind, template=branded))
 
-    assert faults(made) == []
-    with pikepdf.open(BytesIO(made)) as pdf:
+    assert list_conformance_failures(pdf_content) == []
+    with pikepdf.open(BytesIO(pdf_content)) as pdf:
         assert list(pdf.pages[0].Resources.XObject.keys())
 
 
 @pytest.mark.parametrize("kind", KINDS.values(), ids=list(KINDS))
-def test_every_kind_holds_for_the_archive_and_for_screen_readers(app, kind):
-    made = example_of(kind)
+def test_every_kind_conforms_to_pdfa_and_pdfua(app, kind):
+    pdf_content = make_example_pdf(kind)
 
-    assert faults(made) == []
-    with pikepdf.open(BytesIO(made)) as pdf:
+    assert list_conformance_failures(pdf_content) == []
+    with pikepdf.open(BytesIO(pdf_content)) as pdf:
         assert str(pdf.Root.Lang) == "sv-SE"
         assert str(pdf.docinfo.Title) == "Räksmörgås på kansliet"
         assert str(pdf.docinfo.CreationDate) == "D:20161128130500Z"
         assert pdf.Root.ViewerPreferences.DisplayDocTitle
 
 
-def test_no_data_ends_with_half_a_line_break(app):
-    with pikepdf.open(BytesIO(example_of(PROTOKOLL))) as pdf:
+def test_no_stream_ends_with_a_carriage_return(app):
+    with pikepdf.open(BytesIO(make_example_pdf(PROTOKOLL))) as pdf:
         half = pdf.make_stream(b"q Q\r")
         pdf.Root.Klubba = half
-        made = BytesIO()
-        pdf.save(made, compress_streams=False)
+        buffer = BytesIO()
+        pdf.save(buffer, compress_streams=False)
 
-    with pikepdf.open(BytesIO(archival.postprocess(made.getvalue(), word(PROTOKOLL)))) as pdf:
-        streams = [one for one in pdf.objects if isinstance(one, pikepdf.Stream)]
-        assert not any(one.read_raw_bytes().endswith(b"\r") for one in streams)
+    with pikepdf.open(
+        BytesIO(archival.postprocess(buffer.getvalue(), render_word(PROTOKOLL)))
+    ) as pdf:
+        streams = [
+            pdf_object for pdf_object in pdf.objects if isinstance(pdf_object, pikepdf.Stream)
+        ]
+        assert not any(stream.read_raw_bytes().endswith(b"\r") for stream in streams)
         assert pdf.Root.Klubba.read_bytes() == b"q Q\r"
 
 
 def test_minutes_of_twenty_paragraphs_hold_with_headings_as_bookmarks(app):
-    made = to_archival_pdf(word(PROTOKOLL, minutes(20)))
+    pdf_content = to_archival_pdf(render_word(PROTOKOLL, build_minutes_data(20)))
 
-    assert faults(made) == []
-    with pikepdf.open(BytesIO(made)) as pdf, pdf.open_outline() as outline:
+    assert list_conformance_failures(pdf_content) == []
+    with pikepdf.open(BytesIO(pdf_content)) as pdf, pdf.open_outline() as outline:
         titles = [title for mark in outline.root for title in _titles(mark)]
     assert sum("§" in title for title in titles) == 20
 
 
-def minutes(number: int) -> dict[str, Any]:
+def build_minutes_data(paragraph_count: int) -> dict[str, Any]:
     data = files.load_sample(PROTOKOLL)
-    whole = list(itertools.islice(itertools.cycle(data["paragrafer"]), number))
-    return {**data, "paragrafer": whole}
+    paragraphs = list(itertools.islice(itertools.cycle(data["paragrafer"]), paragraph_count))
+    return {**data, "paragrafer": paragraphs}
 
 
 def _titles(mark: pikepdf.OutlineItem) -> list[str]:
@@ -112,10 +118,10 @@ def _titles(mark: pikepdf.OutlineItem) -> list[str]:
 
 
 def test_the_same_document_gives_the_same_bytes_and_another_one_others(app):
-    first = example_of(ANSLAGSBEVIS)
+    first = make_example_pdf(ANSLAGSBEVIS)
 
-    assert to_archival_pdf(word(ANSLAGSBEVIS)) == first
-    other = word(ANSLAGSBEVIS, {})
+    assert to_archival_pdf(render_word(ANSLAGSBEVIS)) == first
+    other = render_word(ANSLAGSBEVIS, {})
     assert _identity(first) != _identity(to_archival_pdf(other))
 
 
@@ -125,16 +131,19 @@ def _identity(content: bytes) -> bytes:
 
 
 def test_what_a_later_libreoffice_writes_itself_is_left_alone(app):
-    made = example_of(ANSLAGSBEVIS)
+    pdf_content = make_example_pdf(ANSLAGSBEVIS)
 
-    again = archival.postprocess(made, word(ANSLAGSBEVIS))
+    again = archival.postprocess(pdf_content, render_word(ANSLAGSBEVIS))
 
-    with pikepdf.open(BytesIO(made)) as one, pikepdf.open(BytesIO(again)) as two:
-        assert one.Root.Metadata.read_bytes() == two.Root.Metadata.read_bytes()
-    assert one_schema(made)
+    with (
+        pikepdf.open(BytesIO(pdf_content)) as original,
+        pikepdf.open(BytesIO(again)) as reprocessed,
+    ):
+        assert original.Root.Metadata.read_bytes() == reprocessed.Root.Metadata.read_bytes()
+    assert has_one_extension_schema(pdf_content)
 
 
-def one_schema(content: bytes) -> bool:
+def has_one_extension_schema(content: bytes) -> bool:
     with pikepdf.open(BytesIO(content)) as pdf:
         return pdf.Root.Metadata.read_bytes().count(b"<pdfaExtension:schemas>") == 1
 
@@ -151,11 +160,11 @@ def test_comments_in_a_word_file_are_no_part_of_its_pages(app):
 
 
 def test_a_pdf_of_something_else_is_not_taken_for_it(app, monkeypatch):
-    other = example_of(ANSLAGSBEVIS)
+    other = make_example_pdf(ANSLAGSBEVIS)
     monkeypatch.setattr(archival, "to_pdf", lambda *_, **__: other)
 
     with pytest.raises(ConversionError) as refused:
-        to_archival_pdf(word(PROTOKOLL))
+        to_archival_pdf(render_word(PROTOKOLL))
 
     assert refused.value.code == "documents.pdf_not_whole"
     assert "inte innehåller dokumentets rubrik" in format_error(refused.value)
@@ -167,7 +176,9 @@ def test_a_plain_word_file_without_dates_or_text_can_be_made(app):
     stream = BytesIO()
     document.save(stream)
 
-    assert b"%PDF-" in to_archival_pdf(_without("docProps/core.xml", stream.getvalue()))[:8]
+    assert (
+        b"%PDF-" in to_archival_pdf(_replace_zip_entry("docProps/core.xml", stream.getvalue()))[:8]
+    )
     assert to_archival_pdf(stream.getvalue()).startswith(b"%PDF-")
 
 
@@ -182,10 +193,14 @@ def test_a_file_without_a_title_gets_the_one_that_it_is_known_by(app, nothing):
     stream = BytesIO()
     document.save(stream)
 
-    made = to_archival_pdf(stream.getvalue(), title="Känd som detta")
+    pdf_content = to_archival_pdf(stream.getvalue(), title="Känd som detta")
 
-    assert [fault for fault in faults(made) if "TITLE" in fault or "VIEWER" in fault] == []
-    with pikepdf.open(BytesIO(made)) as pdf:
+    assert [
+        fault
+        for fault in list_conformance_failures(pdf_content)
+        if "TITLE" in fault or "VIEWER" in fault
+    ] == []
+    with pikepdf.open(BytesIO(pdf_content)) as pdf:
         assert str(pdf.docinfo.Title) == "Känd som detta"
         identity = bytes(pdf.trailer.ID[0])
     assert identity == hashlib.sha256(stream.getvalue()).digest()[:16]
@@ -200,19 +215,21 @@ def test_what_is_no_word_file_is_refused(app, content):
 
 
 def test_a_word_file_with_broken_xml_is_refused(app):
-    broken = _without("docProps/core.xml", word(ANSLAGSBEVIS), instead=b"<trasig")
+    broken = _replace_zip_entry(
+        "docProps/core.xml", render_word(ANSLAGSBEVIS), replacement=b"<trasig"
+    )
 
     with pytest.raises(ConversionError):
         to_archival_pdf(broken)
 
 
-def _without(name: str, content: bytes, instead: bytes | None = None) -> bytes:
+def _replace_zip_entry(name: str, content: bytes, replacement: bytes | None = None) -> bytes:
     """Return the zip with one entry replaced, or removed if there is no replacement."""
     stream = BytesIO()
-    with zipfile.ZipFile(BytesIO(content)) as whole, zipfile.ZipFile(stream, "w") as made:
-        for entry in whole.namelist():
+    with zipfile.ZipFile(BytesIO(content)) as source, zipfile.ZipFile(stream, "w") as target:
+        for entry in source.namelist():
             if entry != name:
-                made.writestr(entry, whole.read(entry))
-            elif instead is not None:
-                made.writestr(entry, instead)
+                target.writestr(entry, source.read(entry))
+            elif replacement is not None:
+                target.writestr(entry, replacement)
     return stream.getvalue()

@@ -38,7 +38,7 @@ pytestmark = [
 ]
 
 
-def word(text: str) -> bytes:
+def make_docx(text: str) -> bytes:
     document = docx.Document()
     document.add_paragraph(text)
     stream = BytesIO()
@@ -46,7 +46,7 @@ def word(text: str) -> bytes:
     return stream.getvalue()
 
 
-def sheet(text: str) -> bytes:
+def make_xlsx(text: str) -> bytes:
     stream = BytesIO()
     with xlsxwriter.Workbook(stream) as book:
         book.add_worksheet().write(0, 0, text)
@@ -58,13 +58,13 @@ def text_of(pdf: bytes) -> str:
 
 
 def test_an_office_file_becomes_a_pdf_with_its_text(app):
-    made = to_pdf(word("Räksmörgås på kansliet"), suffix=".docx")
+    pdf = to_pdf(make_docx("Räksmörgås på kansliet"), suffix=".docx")
 
-    assert "Räksmörgås på kansliet" in text_of(made)
+    assert "Räksmörgås på kansliet" in text_of(pdf)
 
 
 @pytest.mark.parametrize(
-    ("part", "suffix", "make"), [("calc", ".xlsx", sheet), ("impress", ".pptx", presentation)]
+    ("part", "suffix", "make"), [("calc", ".xlsx", make_xlsx), ("impress", ".pptx", presentation)]
 )
 def test_sheets_and_presentations_become_pdfs(app, part, suffix, make):
     if part in list_missing_components(find_executable()):
@@ -74,7 +74,7 @@ def test_sheets_and_presentations_become_pdfs(app, part, suffix, make):
 
 
 @pytest.mark.parametrize(
-    ("part", "suffix", "make"), [("calc", ".xlsx", sheet), ("impress", ".pptx", presentation)]
+    ("part", "suffix", "make"), [("calc", ".xlsx", make_xlsx), ("impress", ".pptx", presentation)]
 )
 def test_without_its_part_of_the_program_the_package_is_named(app, monkeypatch, part, suffix, make):
     monkeypatch.setattr(libreoffice, "list_missing_components", lambda program: [part])
@@ -88,14 +88,14 @@ def test_without_its_part_of_the_program_the_package_is_named(app, monkeypatch, 
 def test_two_at_once_do_not_disturb_each_other(app):
     texts = ["Den första", "Den andra"]
     with ThreadPoolExecutor(2) as pool:
-        made = list(pool.map(lambda text: to_pdf(word(text), suffix=".docx"), texts))
+        pdfs = list(pool.map(lambda text: to_pdf(make_docx(text), suffix=".docx"), texts))
 
-    assert [text in text_of(pdf) for text, pdf in zip(texts, made, strict=True)] == [True, True]
+    assert [text in text_of(pdf) for text, pdf in zip(texts, pdfs, strict=True)] == [True, True]
 
 
-def test_a_damaged_file_is_refused_with_a_sentence(app):
+def test_damaged_file_gives_a_clear_error(app):
     with pytest.raises(ConversionError) as refused:
-        to_pdf(word("Hel text")[:900], suffix=".docx")
+        to_pdf(make_docx("Hel text")[:900], suffix=".docx")
 
     assert refused.value.code == "documents.pdf_failed"
     assert "kan vara skadad" in format_error(refused.value)
@@ -103,13 +103,13 @@ def test_a_damaged_file_is_refused_with_a_sentence(app):
 
 def test_a_file_that_takes_too_long_is_stopped(app):
     with pytest.raises(ConversionTimeoutError) as refused:
-        to_pdf(word("Text"), suffix=".docx", timeout=0.05)
+        to_pdf(make_docx("Text"), suffix=".docx", timeout=0.05)
 
     assert refused.value.code == "documents.pdf_too_slow"
 
 
 @pytest.fixture
-def program(tmp_path, monkeypatch):
+def fake_libreoffice(tmp_path, monkeypatch):
     """Return a function that replaces LibreOffice with a shell script."""
 
     def put(script: str) -> None:
@@ -122,40 +122,44 @@ def program(tmp_path, monkeypatch):
     return put
 
 
-def test_a_program_that_makes_nothing_is_at_fault_and_not_the_file(app, program):
-    program("exit 1")
+def test_a_program_that_makes_nothing_is_at_fault_and_not_the_file(app, fake_libreoffice):
+    fake_libreoffice("exit 1")
 
     with pytest.raises(ConverterUnavailableError) as refused:
-        to_pdf(word("Hel text"), suffix=".docx")
+        to_pdf(make_docx("Hel text"), suffix=".docx")
 
     assert "LibreOffice på servern inte fungerar" in format_error(refused.value)
 
 
-def test_a_program_that_was_ended_by_a_restart_is_started_again(app, program, tmp_path):
+def test_a_program_that_was_ended_by_a_restart_is_started_again(app, fake_libreoffice, tmp_path):
     once = tmp_path / "en-gang"
-    program(f'[ -e {once} ] || {{ touch {once}; kill $$; }}\nexec {shutil.which("soffice")} "$@"')
+    fake_libreoffice(
+        f'[ -e {once} ] || {{ touch {once}; kill $$; }}\nexec {shutil.which("soffice")} "$@"'
+    )
 
-    assert "Hel text" in text_of(to_pdf(word("Hel text"), suffix=".docx"))
+    assert "Hel text" in text_of(to_pdf(make_docx("Hel text"), suffix=".docx"))
 
 
 @pytest.mark.parametrize("ending", ["kill -9 $$", "exit 137"])
 def test_a_program_that_is_killed_twice_blames_no_file_and_leaves_none(
-    app, program, temporary, ending
+    app, fake_libreoffice, temp_root, ending
 ):
     real = shutil.which("soffice")
-    program(f'case "$*" in *.docx) touch "$TMPDIR/lu1.tmp"; {ending};; esac\nexec {real} "$@"')
+    fake_libreoffice(
+        f'case "$*" in *.docx) touch "$TMPDIR/lu1.tmp"; {ending};; esac\nexec {real} "$@"'
+    )
 
     with pytest.raises(RetryableError):
-        to_pdf(word("Hel text"), suffix=".docx")
+        to_pdf(make_docx("Hel text"), suffix=".docx")
 
-    assert list(temporary.iterdir()) == []
+    assert list(temp_root.iterdir()) == []
 
 
 HANGS = """setsid sh -c 'sleep 60' "$@" &\nsleep 60"""
 
 
 @pytest.fixture
-def temporary(tmp_path, monkeypatch):
+def temp_root(tmp_path, monkeypatch):
     """A place for temporary folders of the test's own."""
     place = tmp_path / "tillfalligt"
     place.mkdir()
@@ -164,63 +168,63 @@ def temporary(tmp_path, monkeypatch):
     return place
 
 
-def at_work_in(place: Path) -> bool:
+def has_process_using(folder: Path) -> bool:
     """Return whether any process has this folder in its command line."""
     for entry in Path("/proc").glob("[0-9]*/cmdline"):
         with suppress(OSError):
-            if os.fsencode(place) in entry.read_bytes():
+            if os.fsencode(folder) in entry.read_bytes():
                 return True
     return False
 
 
 def test_a_program_that_hangs_is_ended_with_all_that_it_started(
-    app, program, temporary, monkeypatch
+    app, fake_libreoffice, temp_root, monkeypatch
 ):
     monkeypatch.setattr(libreoffice, "_SHORT_TIMEOUT", 0.5)
-    program(HANGS)
+    fake_libreoffice(HANGS)
 
     with pytest.raises(ConverterUnavailableError):
-        to_pdf(word("Text"), suffix=".docx", timeout=0.5)
+        to_pdf(make_docx("Text"), suffix=".docx", timeout=0.5)
 
-    assert not at_work_in(temporary)
-    assert list(temporary.iterdir()) == []
+    assert not has_process_using(temp_root)
+    assert list(temp_root.iterdir()) == []
 
 
-def test_what_a_killed_worker_leaves_is_cleaned_by_the_next(app, program, temporary):
-    program(HANGS)
+def test_what_a_killed_worker_leaves_is_cleaned_by_the_next(app, fake_libreoffice, temp_root):
+    fake_libreoffice(HANGS)
     code = "from app.documents.pdf import to_pdf; to_pdf(b'Text', suffix='.txt')"
     worker = subprocess.Popen([sys.executable, "-c", code], cwd=ROOT)
-    while not at_work_in(temporary):
+    while not has_process_using(temp_root):
         time.sleep(0.05)
     storage.clean_temp_directories()
-    assert at_work_in(temporary)  # it lives, and nobody disturbs it
+    assert has_process_using(temp_root)  # it lives, and nobody disturbs it
 
     worker.kill()
     worker.wait()
     storage.clean_temp_directories()
 
-    assert not at_work_in(temporary)
-    assert list(temporary.iterdir()) == []
+    assert not has_process_using(temp_root)
+    assert list(temp_root.iterdir()) == []
 
 
 def test_without_the_program_it_says_so(app, monkeypatch, tmp_path):
     monkeypatch.setenv("PATH", str(tmp_path))
 
     with pytest.raises(ConversionError) as refused:
-        to_pdf(word("Text"), suffix=".docx")
+        to_pdf(make_docx("Text"), suffix=".docx")
 
     assert "LibreOffice inte är installerat" in format_error(refused.value)
 
 
-def test_a_picture_that_lies_elsewhere_is_not_fetched(app):
+def test_external_picture_is_not_fetched(app):
     with socket.create_server(("127.0.0.1", 0)) as server:
         server.settimeout(0.2)
         address = f"http://127.0.0.1:{server.getsockname()[1]}/spion.png"
-        made = to_pdf(_with_outer_picture(address), suffix=".docx")
+        pdf = to_pdf(_with_outer_picture(address), suffix=".docx")
         with pytest.raises(TimeoutError):
             server.accept()
 
-    assert "Text bredvid" in text_of(made)
+    assert "Text bredvid" in text_of(pdf)
 
 
 def _with_outer_picture(address: str) -> bytes:

@@ -40,7 +40,7 @@ def own_seal(folder: Path, name: str = NAME) -> SealKey:
 def store(db_session, world):
     """``store(content)`` keeps a Word document."""
 
-    def one(content: bytes | None = None, filename: str = "Bevis om anslag.docx"):
+    def store_document(content: bytes | None = None, filename: str = "Bevis om anslag.docx"):
         stored = files.store(
             db_session,
             actor=None,
@@ -53,7 +53,7 @@ def store(db_session, world):
         db_session.flush()
         return stored
 
-    return one
+    return store_document
 
 
 @pytest.fixture
@@ -96,13 +96,13 @@ def tagged() -> bytes:
 
 
 @pytest.fixture
-def own(tmp_path) -> SealKey:
+def own_key(tmp_path) -> SealKey:
     return own_seal(tmp_path / "own")
 
 
 @pytest.fixture
-def configured(app, clock, monkeypatch):
-    """``configured(key_file=…)`` runs the application with settings of the seal."""
+def configure_seal(app, clock, monkeypatch):
+    """``configure_seal(key_file=…)`` runs the application with settings of the seal."""
 
     def use(*, production: bool = False, **values):
         settings = dataclasses.replace(
@@ -115,22 +115,22 @@ def configured(app, clock, monkeypatch):
 
 
 def pem(key: SealKey, password: bytes | None = None) -> bytes:
-    hidden = (
+    encryption = (
         serialization.BestAvailableEncryption(password)
         if password
         else serialization.NoEncryption()
     )
     private = key.key.private_bytes(
-        serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, hidden
+        serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, encryption
     )
     chain = [key.certificate, *key.others]
     return b"".join([private, *(c.public_bytes(serialization.Encoding.PEM) for c in chain)])
 
 
 def p12(key: SealKey, password: bytes) -> bytes:
-    hidden = serialization.BestAvailableEncryption(password)
+    encryption = serialization.BestAvailableEncryption(password)
     return pkcs12.serialize_key_and_certificates(
-        b"sigill", key.key, key.certificate, key.others, hidden
+        b"sigill", key.key, key.certificate, key.others, encryption
     )
 
 

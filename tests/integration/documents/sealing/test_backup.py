@@ -9,12 +9,12 @@ from tests.integration.documents.sealing.conftest import own_seal
 
 
 def test_keys_are_copied_for_the_owner_only_and_never_written_over(tmp_path):
-    made = own_seal(tmp_path / "seal")
+    original_key = own_seal(tmp_path / "seal")
     backup.copy_matching_files(tmp_path / "seal", tmp_path / "copy", "*.pem")
 
     restored = tmp_path / "restored"
     backup.copy_matching_files(tmp_path / "copy", restored, "*.pem")
-    assert own_seal(restored).certificate == made.certificate
+    assert own_seal(restored).certificate == original_key.certificate
     assert {stat.S_IMODE(file.stat().st_mode) for file in restored.iterdir()} == {0o600}
 
     other = own_seal(tmp_path / "other")

@@ -31,7 +31,7 @@ pytestmark = [
 ]
 
 
-def made(db_session, export: PdfExport) -> PdfExport:
+def run_export(db_session, export: PdfExport) -> PdfExport:
     db_session.commit()
     assert export_job.run_next_export()
     db_session.expire_all()
@@ -41,7 +41,7 @@ def made(db_session, export: PdfExport) -> PdfExport:
 def test_a_document_becomes_a_sealed_pdf_that_everybody_can_check(db_session, store, tmp_path):
     source = store()
 
-    export = made(db_session, services.request_pdf(db_session, source=source, sealed=True))
+    export = run_export(db_session, services.request_pdf(db_session, source=source, sealed=True))
 
     assert (export.state, export.tries, export.state_word) == (JobState.DONE, 1, "Klar")
     stored = export.file_version
@@ -57,18 +57,22 @@ def test_a_document_becomes_a_sealed_pdf_that_everybody_can_check(db_session, st
     assert check.at == export.finished_at
     file = tmp_path / "fil.pdf"
     file.write_bytes(content)
-    told = subprocess.run(["pdfsig", file], capture_output=True, text=True, check=False).stdout
-    assert "Signature is Valid." in told
-    assert "Total document signed" in told
-    assert "ETSI.CAdES.detached" in told
-    said = db_session.scalars(
+    pdfsig_output = subprocess.run(
+        ["pdfsig", file], capture_output=True, text=True, check=False
+    ).stdout
+    assert "Signature is Valid." in pdfsig_output
+    assert "Total document signed" in pdfsig_output
+    assert "ETSI.CAdES.detached" in pdfsig_output
+    log_text = db_session.scalars(
         select(audit_log.AuditEntry.sentence).where(audit_log.AuditEntry.action == "sealing.sealed")
     ).one()
-    assert said == ("förseglade Bevis om anslag.pdf med sigill av Samordningsförbundet Älvbygden")
+    assert log_text == (
+        "förseglade Bevis om anslag.pdf med sigill av Samordningsförbundet Älvbygden"
+    )
 
 
 def test_without_a_seal_it_is_only_made(db_session, store):
-    export = made(db_session, services.request_pdf(db_session, source=store(), sealed=False))
+    export = run_export(db_session, services.request_pdf(db_session, source=store(), sealed=False))
 
     content = files.read_content(export.file_version)
     assert page.is_pdf_compliant_bytes(content, profile="2b")
@@ -82,7 +86,7 @@ def test_asking_again_gives_the_same_export_before_and_after_it_is_made(db_sessi
     export = services.request_pdf(db_session, source=source, sealed=True)
 
     assert services.request_pdf(db_session, source=source, sealed=True) is export
-    made(db_session, export)
+    run_export(db_session, export)
 
     assert export.state is JobState.DONE
     assert export.file_version is not None
@@ -122,7 +126,7 @@ def test_two_workers_never_make_the_same_one(db_session, store, clock):
     assert db_session.scalar(stored) == 2  # the source and one PDF
 
 
-def test_a_worker_that_lost_its_turn_says_nothing(db_session, store, clock, monkeypatch):
+def test_worker_that_lost_its_lease_records_no_failure(db_session, store, clock, monkeypatch):
     export = services.request_pdf(db_session, source=store(), sealed=False)
     db_session.commit()
 
@@ -139,7 +143,7 @@ def test_a_worker_that_lost_its_turn_says_nothing(db_session, store, clock, monk
 
 
 @pytest.mark.parametrize(
-    ("error", "because"),
+    ("error", "expected_reason"),
     [
         (RuntimeError("trasig"), JOB_FAILED_MESSAGE),
         (
@@ -149,12 +153,12 @@ def test_a_worker_that_lost_its_turn_says_nothing(db_session, store, clock, monk
     ],
     ids=["by chance", "too slow"],
 )
-def test_what_may_go_better_is_tried_again_and_then_given_up(
-    db_session, store, clock, monkeypatch, error, because
+def test_transient_error_is_retried_and_then_fails(
+    db_session, store, clock, monkeypatch, error, expected_reason
 ):
     export = services.request_pdf(db_session, source=store(), sealed=False)
     db_session.commit()
-    whole = export_job.to_archival_pdf
+    real_convert = export_job.to_archival_pdf
 
     def broken(*_, **__):
         raise error
@@ -165,11 +169,11 @@ def test_what_may_go_better_is_tried_again_and_then_given_up(
         assert not export_job.run_next_export()
         clock.move(seconds=RETRY_DELAY.seconds)
     db_session.expire_all()
-    assert (export.state, export.failed_because) == (JobState.FAILED, because)
+    assert (export.state, export.failed_because) == (JobState.FAILED, expected_reason)
 
     services.retry_export(db_session, actor=None, export=export)
-    monkeypatch.setattr(export_job, "to_archival_pdf", whole)
-    made(db_session, export)
+    monkeypatch.setattr(export_job, "to_archival_pdf", real_convert)
+    run_export(db_session, export)
 
     assert (export.state, export.tries) == (JobState.DONE, MAX_ATTEMPTS + 1)
 
@@ -181,7 +185,7 @@ def test_without_libreoffice_all_wait_as_one_task_and_are_made_once_it_is_there(
     with monkeypatch.context() as without:
         without.setenv("PATH", str(tmp_path))
         for _ in range(MAX_ATTEMPTS + 1):
-            made(db_session, exports[0])
+            run_export(db_session, exports[0])
             assert not export_job.run_next_export()
             clock.move(seconds=RETRY_DELAY.seconds + 1)
     assert {export.state for export in exports} == {JobState.QUEUED}
@@ -214,12 +218,12 @@ def test_a_full_disk_is_waited_for_and_others_are_made_meanwhile(
     with monkeypatch.context() as filled:
         filled.setattr(export_job, "to_archival_pdf", full)
         assert export_job.run_next_export()
-    made(db_session, second)
+    run_export(db_session, second)
 
     assert (first.state, second.state) == (JobState.QUEUED, JobState.DONE)
     assert first.trouble.startswith("Disken är full.")
     clock.move(seconds=RETRY_DELAY.seconds + 1)
-    assert made(db_session, first).state is JobState.DONE
+    assert run_export(db_session, first).state is JobState.DONE
 
 
 def test_one_that_kills_its_worker_every_time_is_given_up(db_session, store, clock):
@@ -235,8 +239,8 @@ def test_one_that_kills_its_worker_every_time_is_given_up(db_session, store, clo
     assert (export.state, export.failed_because) == (JobState.FAILED, JOB_FAILED_MESSAGE)
 
 
-def test_a_document_that_is_damaged_is_told(db_session, store):
-    export = made(
+def test_damaged_document_fails_the_export(db_session, store):
+    export = run_export(
         db_session, services.request_pdf(db_session, source=store(b"ingen fil"), sealed=True)
     )
 
@@ -248,7 +252,7 @@ def test_a_seal_that_does_not_hold_is_not_kept(db_session, store, monkeypatch):
     broken = services.SealCheck(valid=False, fault="Sigillet är inte äkta.")
     monkeypatch.setattr(export_job, "check_seal", lambda _content: broken)
 
-    export = made(db_session, services.request_pdf(db_session, source=store(), sealed=True))
+    export = run_export(db_session, services.request_pdf(db_session, source=store(), sealed=True))
 
     assert export.file_version is None
     assert "gick inte att försegla" in export.failed_because
@@ -288,15 +292,15 @@ def test_a_killed_worker_leaves_nothing_half_made(db_session, app, store, clock,
     db_session.commit()
 
     clock.stop(export.claimed_until)
-    made(db_session, export)
+    run_export(db_session, export)
 
     assert (export.state, export.tries) == (JobState.DONE, 2)
 
 
-def test_without_a_key_the_pdf_waits_and_says_why(db_session, store, configured, tmp_path):
-    configured(key_file=tmp_path / "borta")
+def test_without_a_key_the_pdf_waits_and_says_why(db_session, store, configure_seal, tmp_path):
+    configure_seal(key_file=tmp_path / "borta")
 
-    export = made(db_session, services.request_pdf(db_session, source=store(), sealed=True))
+    export = run_export(db_session, services.request_pdf(db_session, source=store(), sealed=True))
 
     assert (export.state, export.file_version) == (JobState.QUEUED, None)
     assert "nyckel" in export.trouble

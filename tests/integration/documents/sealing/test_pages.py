@@ -29,9 +29,9 @@ needs_libreoffice = [
 @pytest.fixture
 def export(db_session, store):
     """A sealed PDF that waits to be made."""
-    found = services.request_pdf(db_session, source=store(), sealed=True)
+    queued_export = services.request_pdf(db_session, source=store(), sealed=True)
     db_session.commit()
-    return found
+    return queued_export
 
 
 @pytest.fixture
@@ -42,9 +42,9 @@ def member(new_client, sign_in, world):
     return browser
 
 
-def fail(db_session, export, because: str = "Datorn tog slut.") -> None:
+def mark_failed(db_session, export, reason: str = "Datorn tog slut.") -> None:
     export.state = JobState.FAILED
-    export.failed_because = because
+    export.failed_because = reason
     db_session.commit()
 
 
@@ -70,11 +70,11 @@ class TestMaking:
         assert services.explain_seal([export.source]) == ""
         assert services.explain_seal([export.source, export.file_version]).endswith("/kontrollera")
 
-        checked = member.post("/kontrollera", data=_chosen(member, answer.data))
+        checked = member.post("/kontrollera", data=_build_upload_form(member, answer.data))
         assert "Dokumentet är äkta" in checked.words
         assert "Sigill av Samordningsförbundet Älvbygden" in checked.words
         changed = answer.data.replace(b"obj", b"abj", 1)
-        checked = member.post("/kontrollera", data=_chosen(member, changed))
+        checked = member.post("/kontrollera", data=_build_upload_form(member, changed))
         assert "Dokumentet kan inte bekräftas" in checked.words
 
     def test_characters_without_a_font_are_named(self, member, db_session, store, reader):
@@ -99,7 +99,7 @@ class TestMaking:
         assert office.get(f"/pdf/{export.id}/fil.pdf").status_code == 404
 
 
-def _chosen(browser, content: bytes) -> dict:
+def _build_upload_form(browser, content: bytes) -> dict:
     form = browser.get("/kontrollera").form()
     return {**form, "file": (BytesIO(content), "Protokoll.pdf")}
 
@@ -110,7 +110,7 @@ def test_a_pdf_that_nobody_answers_for_is_read_by_nobody(member, export):
 
 
 def test_a_member_who_may_read_follows_but_does_not_ask_again(member, export, reader, db_session):
-    fail(db_session, export)
+    mark_failed(db_session, export)
 
     page = member.get(f"/pdf/{export.id}")
 
@@ -122,7 +122,7 @@ def test_a_member_who_may_read_follows_but_does_not_ask_again(member, export, re
 
 
 def test_the_office_asks_again_and_twice_is_once(office, export, db_session):
-    fail(db_session, export)
+    mark_failed(db_session, export)
     page = office.get(f"/pdf/{export.id}")
     assert "Datorn tog slut." in page.words
     form = page.form()
@@ -134,16 +134,16 @@ def test_the_office_asks_again_and_twice_is_once(office, export, db_session):
     assert (export.state, export.failed_because) == (JobState.QUEUED, "")
 
 
-def test_what_is_given_up_is_a_task_for_the_office_until_it_is_asked_for_again(
+def test_failed_export_is_an_office_task_until_retried(
     app, db_session, export, sign_in, client, new_client
 ):
     director, chair = sign_in(client, Role.DIRECTOR), sign_in(new_client(), Role.CHAIR)
-    fail(db_session, export)
+    mark_failed(db_session, export)
 
     with app.test_request_context():
         today = kernel_clock.today()
-        told = sealing_tasks(db_session, director, today)
-        assert [task.text for task in told] == [
+        tasks = sealing_tasks(db_session, director, today)
+        assert [task.text for task in tasks] == [
             "Skapa PDF:en av Bevis om anslag på nytt: det förra försöket misslyckades"
         ]
         assert sealing_tasks(db_session, chair, today) == []
@@ -155,12 +155,12 @@ def test_a_certificate_that_ends_is_a_task_sixty_days_before(
     app, db_session, world, sign_in, client, tmp_path, monkeypatch
 ):
     director = sign_in(client, Role.DIRECTOR)
-    own = own_seal(tmp_path / "own")
+    seal_key = own_seal(tmp_path / "own")
     file = tmp_path / "nyckel.pem"
-    file.write_bytes(pem(own))
+    file.write_bytes(pem(seal_key))
     settings = dataclasses.replace(app.extensions["settings"], seal=SealSettings(key_file=file))
     monkeypatch.setitem(app.extensions, "settings", settings)
-    ends = own.certificate.not_valid_after_utc.date()
+    ends = seal_key.certificate.not_valid_after_utc.date()
 
     with app.test_request_context():
         assert sealing_tasks(db_session, director, ends - timedelta(days=61)) == []
@@ -171,21 +171,21 @@ def test_a_certificate_that_ends_is_a_task_sixty_days_before(
         assert "rätta nyckeln" in task.text
 
 
-def test_anybody_may_ask_and_nothing_is_kept(client, world, tagged, app, tmp_path):
+def test_anybody_may_check_a_pdf_and_it_is_not_stored(client, world, tagged, app, tmp_path):
     page = client.get("/kontrollera")
     assert page.status_code == 200
     assert b"Kontrollera ett dokument" in client.get("/").data
     answer = client.post("/kontrollera", data=page.form())
     assert (answer.status_code, "Välj den PDF" in answer.words) == (422, True)
-    own = own_seal(tmp_path / "own")
-    stranger = own
+    seal_key = own_seal(tmp_path / "own")
+    stranger = seal_key
 
     for content, words in (
         (b"Hej", "Filen är inte en PDF."),
         (tagged, "Filen har inget sigill."),
         (pades.seal(tagged, key=stranger, moment=NOW), "någon annan än förbundet"),
     ):
-        answer = client.post("/kontrollera", data=_chosen(client, content))
+        answer = client.post("/kontrollera", data=_build_upload_form(client, content))
         assert answer.status_code == 200
         assert words in answer.words
         assert "Protokoll.pdf" in answer.words
@@ -196,14 +196,14 @@ def test_anybody_may_ask_and_nothing_is_kept(client, world, tagged, app, tmp_pat
 def test_a_key_that_cannot_be_read_does_not_stop_the_page(
     client, world, tagged, app, tmp_path, monkeypatch
 ):
-    own = own_seal(tmp_path / "own")
-    sealed = pades.seal(tagged, key=own, moment=NOW)
+    seal_key = own_seal(tmp_path / "own")
+    sealed = pades.seal(tagged, key=seal_key, moment=NOW)
     file = tmp_path / "nyckel.pem"
     file.write_bytes(b"trasig")
     settings = dataclasses.replace(app.extensions["settings"], seal=SealSettings(key_file=file))
     monkeypatch.setitem(app.extensions, "settings", settings)
 
-    answer = client.post("/kontrollera", data=_chosen(client, sealed))
+    answer = client.post("/kontrollera", data=_build_upload_form(client, sealed))
 
     assert "kan inte kontrolleras just nu" in answer.words
 
@@ -213,14 +213,16 @@ def test_the_commands_make_a_seal_and_check_a_file(app, db_session, world, tagge
 
     db_session.commit()
     run = app.test_cli_runner().invoke
-    made = run(args=["sealing", "init"])
-    assert made.output.startswith("Sigill av Samordningsförbundet Älvbygden, giltigt till 2019-")
+    init_run = run(args=["sealing", "init"])
+    assert init_run.output.startswith(
+        "Sigill av Samordningsförbundet Älvbygden, giltigt till 2019-"
+    )
     file = tmp_path / "fil.pdf"
     file.write_bytes(pades.seal(tagged, key=keys.get_seal_key(""), moment=kernel_clock.now()))
     assert "oförändrad" in run(args=["sealing", "check", str(file)]).output
     file.write_bytes(tagged)
-    told = run(args=["sealing", "check", str(file)])
-    assert (told.exit_code, told.output) == (1, "Error: Filen har inget sigill.\n")
+    check_run = run(args=["sealing", "check", str(file)])
+    assert (check_run.exit_code, check_run.output) == (1, "Error: Filen har inget sigill.\n")
 
 
 def test_the_commands_say_what_is_missing(app, db_session, world, tmp_path, monkeypatch):

@@ -36,49 +36,51 @@ def blank() -> bytes:
 
 
 def test_a_seal_stays_valid_when_the_certificate_has_ended(
-    configured, own, tagged, tmp_path, clock
+    configure_seal, own_key, tagged, tmp_path, clock
 ):
     file = tmp_path / "nyckel.pem"
-    file.write_bytes(pem(own))
-    configured(key_file=file)
-    sealed = seal(tagged, own)
+    file.write_bytes(pem(own_key))
+    configure_seal(key_file=file)
+    sealed = seal(tagged, own_key)
 
-    clock.stop(own.expires_at + timedelta(days=700))
+    clock.stop(own_key.expires_at + timedelta(days=700))
 
     assert check_seal(sealed).valid
 
 
-def test_a_seal_dated_outside_the_certificate_is_not_valid(configured, own, tagged, tmp_path):
+def test_a_seal_dated_outside_the_certificate_is_not_valid(
+    configure_seal, own_key, tagged, tmp_path
+):
     file = tmp_path / "nyckel.pem"
-    file.write_bytes(pem(own))
-    configured(key_file=file)
+    file.write_bytes(pem(own_key))
+    configure_seal(key_file=file)
 
-    late = pades.seal(tagged, key=own, moment=own.expires_at + timedelta(days=1))
+    late = pades.seal(tagged, key=own_key, moment=own_key.expires_at + timedelta(days=1))
 
     assert "gällde inte då" in check_seal(late).fault
 
 
 def test_anothers_seal_from_a_trusted_issuer_is_not_the_associations(
-    configured, own, tagged, tmp_path
+    configure_seal, own_key, tagged, tmp_path
 ):
-    made = keys._load_key_pair(tmp_path / "own" / "authority.pem")
-    key, certificate = keys._new_seal("Någon annan", *made, NOW)
+    authority_pair = keys._load_key_pair(tmp_path / "own" / "authority.pem")
+    key, certificate = keys._new_seal("Någon annan", *authority_pair, NOW)
     file = tmp_path / "nyckel.pem"
-    file.write_bytes(pem(own))
+    file.write_bytes(pem(own_key))
     trust = tmp_path / "rot.pem"
-    trust.write_bytes(made[1].public_bytes(serialization.Encoding.PEM))
-    configured(key_file=file, trust_file=trust)
+    trust.write_bytes(authority_pair[1].public_bytes(serialization.Encoding.PEM))
+    configure_seal(key_file=file, trust_file=trust)
 
-    check = check_seal(seal(tagged, SealKey(key, certificate, (made[1],))))
+    check = check_seal(seal(tagged, SealKey(key, certificate, (authority_pair[1],))))
 
     assert (check.valid, check.signer) == (False, "Någon annan")
     assert "någon annan än förbundet" in check.fault
-    assert check_seal(seal(tagged, own)).valid
+    assert check_seal(seal(tagged, own_key)).valid
 
 
-def test_every_change_of_a_sealed_file_is_seen(own, tagged):
-    sealed = seal(tagged, own)
-    roots = own.others
+def test_every_change_of_a_sealed_file_is_seen(own_key, tagged):
+    sealed = seal(tagged, own_key)
+    roots = own_key.others
     assert pades.verify(sealed, roots=roots).valid
     start = sealed.index(b"<", sealed.rindex(b"/Contents <"))
     inside = range(start + 1, sealed.index(b">", start))
@@ -88,42 +90,42 @@ def test_every_change_of_a_sealed_file_is_seen(own, tagged):
     for at in (*outside, inside[0], inside[500], inside[1900], inside[-1]):
         changed = bytearray(sealed)
         changed[at] = ord("1") if changed[at] != ord("1") else ord("2")
-        found = pades.verify(bytes(changed), roots=roots)
-        assert not found.valid, f"byte {at} of {len(sealed)} may be changed"
-        assert found.fault
+        check = pades.verify(bytes(changed), roots=roots)
+        assert not check.valid, f"byte {at} of {len(sealed)} may be changed"
+        assert check.fault
 
 
-def test_what_is_added_after_the_seal_is_seen(own, tagged):
-    sealed = seal(tagged, own)
+def test_what_is_added_after_the_seal_is_seen(own_key, tagged):
+    sealed = seal(tagged, own_key)
     writer = IncrementalPdfFileWriter(BytesIO(sealed))
     writer.update_root()
     added = BytesIO()
     writer.write(added)
 
     for content in (added.getvalue(), sealed + b"\n% tillagt"):
-        found = pades.verify(content, roots=own.others)
-        assert (found.valid, found.whole) == (False, False)
-        assert found.fault == "Något har lagts till i filen efter att den förseglades."
+        check = pades.verify(content, roots=own_key.others)
+        assert (check.valid, check.whole) == (False, False)
+        assert check.fault == "Något har lagts till i filen efter att den förseglades."
 
 
-def test_an_unknown_sealer_no_seal_and_two_seals_are_told(own, tagged, tmp_path):
-    assert "någon annan" in pades.verify(seal(tagged, own), roots=()).fault
-    assert pades.verify(tagged, roots=own.others).fault == "Filen har inget sigill."
+def test_unknown_signer_missing_seal_and_two_seals_are_reported(own_key, tagged, tmp_path):
+    assert "någon annan" in pades.verify(seal(tagged, own_key), roots=()).fault
+    assert pades.verify(tagged, roots=own_key.others).fault == "Filen har inget sigill."
     assert "inte att läsa" in pades.verify(b"%PDF-1.7 trasig", roots=()).fault
     unfilled = add_signature_field(tagged)
-    assert pades.verify(unfilled, roots=own.others).fault == "Filen har inget sigill."
-    twice = _signed(_signed(tagged, "Sigill", own), "Ett till", own)
-    assert "mer än ett" in pades.verify(twice, roots=own.others).fault
+    assert pades.verify(unfilled, roots=own_key.others).fault == "Filen har inget sigill."
+    twice = _add_signature(_add_signature(tagged, "Sigill", own_key), "Ett till", own_key)
+    assert "mer än ett" in pades.verify(twice, roots=own_key.others).fault
 
 
-def _signed(content: bytes, name: str, own: SealKey) -> bytes:
+def _add_signature(content: bytes, name: str, key: SealKey) -> bytes:
     """A signature that allows more of them."""
-    signer = pades.PdfSigner(pades.PdfSignatureMetadata(name), pades.build_signer(own))
+    signer = pades.PdfSigner(pades.PdfSignatureMetadata(name), pades.build_signer(key))
     writer = IncrementalPdfFileWriter(BytesIO(content))
     return pades._run_in_thread(lambda: signer.sign_pdf(writer)).getvalue()
 
 
-def test_what_is_no_sealed_pdf_is_told_without_reading_it(app):
+def test_unsealed_content_is_rejected_without_parsing(app):
     with app.app_context():
         assert check_seal(b"PK").fault == "Filen är inte en PDF."
         assert "inte hel" in check_seal(b"%PDF-1.7").fault
@@ -131,8 +133,8 @@ def test_what_is_no_sealed_pdf_is_told_without_reading_it(app):
         assert not check_seal(b"%PDF-1.7 /ByteRange [0 1 2 3]").valid
 
 
-def test_the_same_bytes_come_before_the_seal_and_their_metadata_is_not_written_anew(own, tagged):
-    sealed = seal(tagged, own)
+def test_sealing_appends_without_rewriting_content_or_metadata(own_key, tagged):
+    sealed = seal(tagged, own_key)
 
     assert sealed.startswith(add_signature_field(tagged))
     assert page.validate_pdf_bytes(sealed, profile="2b").document.page_count == 1
@@ -151,8 +153,8 @@ class _Authority(BaseHTTPRequestHandler):
         if not self.answers:
             self.send_error(503)
             return
-        asked = tsp.TimeStampReq.load(self.rfile.read(int(self.headers["Content-Length"])))
-        answer = self.stamper.request_tsa_response(asked).dump()
+        request = tsp.TimeStampReq.load(self.rfile.read(int(self.headers["Content-Length"])))
+        answer = self.stamper.request_tsa_response(request).dump()
         self.send_response(200)
         self.send_header("Content-Type", "application/timestamp-reply")
         self.send_header("Content-Length", str(len(answer)))
@@ -164,9 +166,9 @@ class _Authority(BaseHTTPRequestHandler):
 
 
 @pytest.fixture
-def authority(own, tmp_path):
+def authority(own_key, tmp_path):
     """The address of a timestamp authority whose clock is an hour ahead."""
-    key, certificate = _stamping(tmp_path)
+    key, certificate = _make_timestamp_key_pair(tmp_path)
     handler = type("Here", (_Authority,), {})
     handler.stamper = DummyTimeStamper(
         pades.to_asn1(certificate),
@@ -182,7 +184,7 @@ def authority(own, tmp_path):
     server.server_close()
 
 
-def _stamping(tmp_path):
+def _make_timestamp_key_pair(tmp_path):
     from cryptography import x509
     from cryptography.hazmat.primitives import hashes
     from cryptography.hazmat.primitives.asymmetric import rsa
@@ -190,41 +192,41 @@ def _stamping(tmp_path):
 
     key = rsa.generate_private_key(65537, 2048)
     name = keys._x509_name("Stämpeltjänsten", "Stämpeltjänsten")
-    made = keys._certificate_builder(
+    builder = keys._certificate_builder(
         name, name, key, NOW - timedelta(days=1), NOW + timedelta(days=9)
     )
     use = x509.ExtendedKeyUsage([ExtendedKeyUsageOID.TIME_STAMPING])
-    made = made.add_extension(use, critical=True).add_extension(
+    builder = builder.add_extension(use, critical=True).add_extension(
         keys._key_usage(authority=False), critical=True
     )
-    return key, made.sign(key, hashes.SHA256())
+    return key, builder.sign(key, hashes.SHA256())
 
 
-def test_with_a_timestamp_authority_its_time_counts(own, tagged, authority):
+def test_with_a_timestamp_authority_its_time_counts(own_key, tagged, authority):
     address, handler, certificate = authority
 
-    sealed = seal(tagged, own, timestamp_url=address)
+    sealed = seal(tagged, own_key, timestamp_url=address)
 
-    found = pades.verify(sealed, roots=(*own.others, certificate))
-    assert (found.valid, found.at) == (True, NOW + timedelta(hours=1))
-    unknown = pades.verify(sealed, roots=own.others)
+    check = pades.verify(sealed, roots=(*own_key.others, certificate))
+    assert (check.valid, check.at) == (True, NOW + timedelta(hours=1))
+    unknown = pades.verify(sealed, roots=own_key.others)
     assert (unknown.valid, "tidsstämpel" in unknown.fault) == (False, True)
     handler.answers = False
     with pytest.raises(DomainError) as refused:
-        seal(tagged, own, timestamp_url=address)
+        seal(tagged, own_key, timestamp_url=address)
     assert refused.value.code == "sealing.no_timestamp"
 
 
 @pytest.mark.libreoffice
 def test_a_document_waits_while_the_timestamp_authority_is_away(
-    configured, own, authority, store, db_session, clock, tmp_path
+    configure_seal, own_key, authority, store, db_session, clock, tmp_path
 ):
     address, handler, certificate = authority
     key, roots = tmp_path / "nyckel.pem", tmp_path / "rotter.pem"
-    key.write_bytes(pem(own))
-    known = (*own.others, certificate)
-    roots.write_bytes(b"".join(one.public_bytes(serialization.Encoding.PEM) for one in known))
-    configured(key_file=key, trust_file=roots, timestamp_url=address)
+    key.write_bytes(pem(own_key))
+    trusted = (*own_key.others, certificate)
+    roots.write_bytes(b"".join(root.public_bytes(serialization.Encoding.PEM) for root in trusted))
+    configure_seal(key_file=key, trust_file=roots, timestamp_url=address)
     sealed = services.request_pdf(db_session, source=store(), sealed=True)
     plain = services.request_pdf(db_session, source=store(), sealed=False)
     db_session.commit()
@@ -246,11 +248,13 @@ def test_a_document_waits_while_the_timestamp_authority_is_away(
 
 
 @pytest.mark.parametrize("fault", ["sealed already", "not tagged", "no PDF"])
-def test_what_cannot_be_sealed_is_told(own, tagged, fault):
-    content = {"sealed already": seal(tagged, own), "not tagged": blank(), "no PDF": b"x"}[fault]
+def test_unsealable_content_raises(own_key, tagged, fault):
+    content = {"sealed already": seal(tagged, own_key), "not tagged": blank(), "no PDF": b"x"}[
+        fault
+    ]
 
     with pytest.raises(DomainError) as refused:
-        seal(content, own)
+        seal(content, own_key)
 
     assert refused.value.code == "sealing.not_sealed"
 
@@ -265,22 +269,24 @@ def test_what_cannot_be_sealed_is_told(own, tagged, fault):
         ({}, ""),
     ],
 )
-def test_the_worst_fault_is_told_first(status, words):
-    found = {"intact": True, "valid": True, "trusted": True, "bottom_line": True, **status}
+def test_most_serious_fault_is_reported(status, words):
+    full_status = {"intact": True, "valid": True, "trusted": True, "bottom_line": True, **status}
 
-    told = pades._describe_fault(SimpleNamespace(**found), covers_file=True, is_own_seal=True)
+    message = pades._describe_fault(
+        SimpleNamespace(**full_status), covers_file=True, is_own_seal=True
+    )
 
-    assert words in told
-    assert bool(told) is bool(words)
+    assert words in message
+    assert bool(message) is bool(words)
 
 
-def test_a_seal_without_a_time_or_with_broken_insides_is_told(own, tagged, monkeypatch):
-    sealed = seal(tagged, own)
+def test_corrupt_or_undated_seal_is_reported(own_key, tagged, monkeypatch):
+    sealed = seal(tagged, own_key)
 
     def broken(*_):
         raise pades.SignatureValidationError("trasig")
 
     monkeypatch.setattr(pades, "_validate_signature", broken)
-    assert pades.verify(sealed, roots=own.others).fault == "Sigillet är skadat."
+    assert pades.verify(sealed, roots=own_key.others).fault == "Sigillet är skadat."
     monkeypatch.setattr(pades, "_signing_time", lambda _: None)
-    assert "anger inte när" in pades.verify(sealed, roots=own.others).fault
+    assert "anger inte när" in pades.verify(sealed, roots=own_key.others).fault

@@ -25,7 +25,7 @@ pytestmark = pytest.mark.slow
 def sealed(db_session, store, tagged):
     """A PDF that has been made, sealed and stored, without LibreOffice."""
 
-    def one(
+    def make_export(
         *,
         seal: bool = True,
         source_sha256: str = "",
@@ -34,7 +34,7 @@ def sealed(db_session, store, tagged):
     ) -> PdfExport:
         source = store()
         export = services.request_pdf(db_session, source=source, sealed=seal)
-        content = _named(tagged, named or source.sha256)
+        content = _set_pdf_id(tagged, named or source.sha256)
         if seal:
             key = keys.get_seal_key("Förbundet")
             content = pades.seal(content, key=key, moment=kernel_clock.now())
@@ -53,10 +53,10 @@ def sealed(db_session, store, tagged):
         db_session.commit()
         return export
 
-    return one
+    return make_export
 
 
-def _named(content: bytes, sha256: str) -> bytes:
+def _set_pdf_id(content: bytes, sha256: str) -> bytes:
     from io import BytesIO
 
     import pikepdf
@@ -69,7 +69,7 @@ def _named(content: bytes, sha256: str) -> bytes:
     return stream.getvalue()
 
 
-def found(db_session) -> list[str]:
+def list_findings(db_session) -> list[str]:
     db_session.commit()
     with db.new_session(read_only=True) as session:
         (verified,) = verify_pdfs(session)
@@ -81,11 +81,11 @@ def path_of(app, export: PdfExport) -> Path:
     return app.extensions["settings"].storage_dir / sha256[:2] / sha256
 
 
-def test_rule_o4_whole_pdfs_have_nothing_to_tell(app, db_session, sealed):
+def test_rule_o4_intact_pdfs_have_no_findings(app, db_session, sealed):
     sealed()
     sealed(seal=False)
 
-    assert found(db_session) == []
+    assert list_findings(db_session) == []
     with db.new_session(read_only=True) as session:
         assert verify_pdfs(session)[0].what == "2 PDF-filer för arkivet, varav 1 med sigill"
 
@@ -97,29 +97,31 @@ def test_rule_o4_one_changed_byte_on_disk_is_named(app, db_session, sealed):
     content[200] ^= 1
     path.write_bytes(content)
 
-    assert found(db_session) == [
+    assert list_findings(db_session) == [
         f"pdf_export {export.id}: Filen Bevis.pdf har ändrats sedan den sparades."
     ]
     shutil.rmtree(path.parent)
-    assert found(db_session) == [f"pdf_export {export.id}: Filen Bevis.pdf finns inte längre."]
+    assert list_findings(db_session) == [
+        f"pdf_export {export.id}: Filen Bevis.pdf finns inte längre."
+    ]
 
 
 def test_rule_o4_a_file_changed_together_with_its_row_is_named_by_the_seal(app, db_session, sealed):
     sealed(change=lambda content: content.replace(b"/Type /Page", b"/type /Page", 1))
 
-    (told,) = found(db_session)
-    assert "Sigillet på Bevis.pdf är ogiltigt. Filen har ändrats" in told
+    (finding,) = list_findings(db_session)
+    assert "Sigillet på Bevis.pdf är ogiltigt. Filen har ändrats" in finding
 
 
 def test_rule_o4_a_pdf_of_another_document_is_named(app, db_session, sealed):
     other = sealed(source_sha256="a" * 64)
     strange = sealed(named="b" * 64)
 
-    mine, named = found(db_session)
-    assert mine == (
+    source_finding, id_finding = list_findings(db_session)
+    assert source_finding == (
         f"pdf_export {other.id}: Filen Bevis.pdf är inte gjord av det dokument som den hör till."
     )
-    assert named == (
+    assert id_finding == (
         f"pdf_export {strange.id}: Filen Bevis.pdf anger ett annat dokument som källa."
     )
     assert not is_generated_from(b"%PDF-trasig", "a" * 64)

@@ -33,10 +33,10 @@ _Kansli_\t1 080\t1 065
 
 
 @cache
-def made(kind: Any, released: bool, field: str, text: str = TEXT) -> Any:
+def render_with_text(kind: Any, released: bool, field: str, text: str = TEXT) -> Any:
     """Return minutes or a summons with the text in its second part."""
-    with zipfile.ZipFile(RELEASED) as kept:
-        template = kept.read(str(kind.template))
+    with zipfile.ZipFile(RELEASED) as archive:
+        template = archive.read(str(kind.template))
     if not released:
         template = (ROOT / "docs_templates" / kind.template).read_bytes()
     data = json.loads((ROOT / "docs_templates" / kind.sample).read_text())
@@ -45,8 +45,8 @@ def made(kind: Any, released: bool, field: str, text: str = TEXT) -> Any:
         row[field] = []
     laid_out = parse_prose if field == "bakgrund" else parse_prose_lines
     rows[1][field] = laid_out(text, marked=True)
-    about = Properties("", "", "", "", datetime(2020, 1, 1, tzinfo=UTC))
-    return render(template, data, properties=about, vocabulary=kind.vocabulary).content
+    properties = Properties("", "", "", "", datetime(2020, 1, 1, tzinfo=UTC))
+    return render(template, data, properties=properties, vocabulary=kind.vocabulary).content
 
 
 every_template = pytest.mark.parametrize(
@@ -65,13 +65,13 @@ every_template = pytest.mark.parametrize(
 
 @every_template
 def test_the_document_is_valid_and_a_table_is_a_table(kind, released, field, tmp_path):
-    content = made(kind, released, field)
+    content = render_with_text(kind, released, field)
     file = tmp_path / "made.docx"
     file.write_bytes(content)
     assert OpenXmlValidator().validate(file).errors == []
 
-    found = "//w:tbl[w:tblPr/w:tblCaption/@w:val='Tabell: Post, Budget, Utfall']/w:tr"
-    rows = docx.Document(BytesIO(content)).element.xpath(found)
+    rows_xpath = "//w:tbl[w:tblPr/w:tblCaption/@w:val='Tabell: Post, Budget, Utfall']/w:tr"
+    rows = docx.Document(BytesIO(content)).element.xpath(rows_xpath)
     assert [[cell.xpath("string(.)") for cell in row.xpath("./w:tc")] for row in rows] == [
         ["Post", "Budget", "Utfall"],
         ["Insatser", "6 200", "5 870"],
@@ -82,8 +82,8 @@ def test_the_document_is_valid_and_a_table_is_a_table(kind, released, field, tmp
 
 
 @every_template
-def test_links_lead_on_and_words_are_bold(kind, released, field):
-    document = docx.Document(BytesIO(made(kind, released, field)))
+def test_links_and_bold_text_are_rendered(kind, released, field):
+    document = docx.Document(BytesIO(render_with_text(kind, released, field)))
     [line] = document.element.xpath("//w:p[starts-with(string(.), 'Se budgeten')]")
 
     assert line.xpath("string(./w:r[w:rPr/w:b])") == "budgeten"
@@ -95,17 +95,17 @@ def test_links_lead_on_and_words_are_bold(kind, released, field):
 
 @every_template
 def test_numbered_points_are_a_list_that_starts_where_it_was_typed(kind, released, field):
-    document = docx.Document(BytesIO(made(kind, released, field)))
+    document = docx.Document(BytesIO(render_with_text(kind, released, field)))
     points = {
         word: document.element.xpath(f"//w:p[string(.)='{word}']/w:pPr/w:numPr")
         for word in ("Tredje", "Fjärde", "under fjärde", "En punkt")
     }
-    listed = {word: found[0].numId.val for word, found in points.items() if found}
+    listed = {word: elements[0].numId.val for word, elements in points.items() if elements}
 
     assert listed["Tredje"] == listed["Fjärde"] != listed["under fjärde"]
     assert points["under fjärde"][0].ilvl.val == 1
-    own = field == "bakgrund"  # then the style's own list, else one that the engine adds
-    assert bool(points["En punkt"]) is not own
+    has_list_style = field == "bakgrund"  # then the style's own list, else one that the engine adds
+    assert bool(points["En punkt"]) is not has_list_style
     numbering = document.part.numbering_part.element
     starts = f"./w:num[@w:numId={listed['Tredje']}]/w:lvlOverride/w:startOverride/@w:val"
     assert numbering.xpath(starts) == ["3"]
@@ -126,7 +126,7 @@ def test_words_keep_the_look_that_the_template_gives_them():
     ]
 
 
-def test_a_number_is_told_in_a_template_without_lists():
+def test_number_is_printed_as_text_in_a_template_without_lists():
     template = word(p("{{text.punkt}}"), numbered=False)
     assert (
         texts(filled(template, {"text": parse_prose("7. Sju", marked=True)}).content)[0] == "7. Sju"
@@ -134,7 +134,7 @@ def test_a_number_is_told_in_a_template_without_lists():
 
 
 def test_a_table_of_heads_alone_is_printed():
-    content = made(KALLELSE, False, "bakgrund", "Plats | Tid | Lokal")
+    content = render_with_text(KALLELSE, False, "bakgrund", "Plats | Tid | Lokal")
 
     path = "//w:tbl[w:tblPr/w:tblCaption/@w:val='Tabell: Plats, Tid, Lokal']/w:tr/w:tc"
     cells = docx.Document(BytesIO(content)).element.xpath(path)
@@ -148,7 +148,7 @@ def test_letters_are_a_list_of_their_own_and_a_number_after_them_starts_another(
         {"punkt": "Tredje", "nummer": 3},
     ]
     document = docx.Document(
-        BytesIO(made(KALLELSE, False, "bakgrund", RichText.from_blocks(points)))
+        BytesIO(render_with_text(KALLELSE, False, "bakgrund", RichText.from_blocks(points)))
     )
     numbering = document.part.numbering_part.element
 
@@ -166,7 +166,7 @@ def test_letters_are_a_list_of_their_own_and_a_number_after_them_starts_another(
 @pytest.mark.parametrize(("count", "widths"), [(63, [63]), (70, [9] * 8 + [6])])
 def test_a_table_with_more_columns_than_word_opens_is_split(count, widths):
     text = "\n".join("\t".join(f"{row}{column}" for column in range(count)) for row in "ab")
-    body = docx.Document(BytesIO(made(PROTOKOLL, False, "bakgrund", text))).element
+    body = docx.Document(BytesIO(render_with_text(PROTOKOLL, False, "bakgrund", text))).element
 
     rows = [
         [cell.xpath("string(.)") for cell in row.xpath("./w:tc")]

@@ -59,12 +59,12 @@ def sample(kind: DocumentKind) -> dict[str, Any]:
     return data
 
 
-def worse(value: Any) -> Any:
+def make_hostile(value: Any) -> Any:
     """The same shape, every text made hostile."""
     if isinstance(value, dict):
-        return {key: worse(inner) for key, inner in value.items()}
+        return {key: make_hostile(inner) for key, inner in value.items()}
     if isinstance(value, list):
-        return [worse(inner) for inner in value]
+        return [make_hostile(inner) for inner in value]
     return f"{value} {HOSTILE[:40]}" if isinstance(value, str) else value
 
 
@@ -75,34 +75,34 @@ def without_lists(value: Any) -> Any:
     return [] if isinstance(value, list) else value
 
 
-def context(kind: DocumentKind, data: str) -> dict[str, Any]:
+def build_context(kind: DocumentKind, data: str) -> dict[str, Any]:
     full = sample(kind)
-    made: dict[str, dict[str, Any]] = {
+    contexts: dict[str, dict[str, Any]] = {
         "full": full,
         "minimal": {},
-        "hostile": {**worse(full), "rubrik": HOSTILE},
+        "hostile": {**make_hostile(full), "rubrik": HOSTILE},
         "empty_lists": without_lists(full),
     }
-    return made[data]
+    return contexts[data]
 
 
 @cache
-def made(kind: DocumentKind, data: str = "full") -> Rendered:
-    return filled(kind, template(kind), context(kind, data))
+def render_sample(kind: DocumentKind, data: str = "full") -> Rendered:
+    return fill_template(kind, template(kind), build_context(kind, data))
 
 
-def filled(kind: DocumentKind, file: bytes, values: dict[str, Any]) -> Rendered:
+def fill_template(kind: DocumentKind, file: bytes, values: dict[str, Any]) -> Rendered:
     properties = Properties(
         kind.title, "Styrelsen", "möte", "Förbundet", datetime(2016, 11, 18, 13, tzinfo=UTC), "1/2"
     )
     return render(file, values, properties=properties, vocabulary=kind.vocabulary)
 
 
-def opened(content: bytes) -> Document:
+def open_docx(content: bytes) -> Document:
     return docx.Document(BytesIO(content))
 
 
-def words(document: Document) -> str:
+def extract_text(document: Document) -> str:
     """All text of the body, tables included."""
     return "\n".join(
         "".join(text.text or "" for text in paragraph.iter(qn("w:t")))
@@ -135,17 +135,17 @@ def test_the_template_passes_its_own_check(kind: DocumentKind) -> None:
 def test_the_document_opens_again_with_nothing_left_of_the_template(
     kind: DocumentKind, data: str
 ) -> None:
-    content = made(kind, data).content
-    assert opened(content).sections
+    content = render_sample(kind, data).content
+    assert open_docx(content).sections
     assert find_leftover_braces(content) == [] or data == "hostile"
-    assert "None" not in words(opened(content))
+    assert "None" not in extract_text(open_docx(content))
 
 
 @every_kind
 @every_data
 def test_the_document_is_valid_open_xml(kind: DocumentKind, data: str, tmp_path: Path) -> None:
     path = tmp_path / f"{kind.name}.docx"
-    path.write_bytes(made(kind, data).content)
+    path.write_bytes(render_sample(kind, data).content)
     result = validator().validate(path)
     assert result.is_valid, result.errors
 
@@ -155,7 +155,7 @@ def test_the_document_is_valid_open_xml(kind: DocumentKind, data: str, tmp_path:
 def test_fields_are_balanced_and_numbers_of_pictures_are_unique(
     kind: DocumentKind, data: str
 ) -> None:
-    for root in stories(made(kind, data).content):
+    for root in stories(render_sample(kind, data).content):
         kinds = [e.get(qn("w:fldCharType")) for e in root.iter(qn("w:fldChar"))]
         assert kinds.count("begin") == kinds.count("separate") == kinds.count("end")
         pictures = [e.get("id") for e in root.iter("{*}docPr")]
@@ -164,15 +164,15 @@ def test_fields_are_balanced_and_numbers_of_pictures_are_unique(
 
 @every_kind
 def test_full_data_have_no_gaps(kind: DocumentKind) -> None:
-    assert made(kind).gaps == ()
+    assert render_sample(kind).gaps == ()
 
 
 @every_kind
 def test_every_text_of_the_data_is_in_the_document(kind: DocumentKind) -> None:
-    file = opened(made(kind).content)
+    file = open_docx(render_sample(kind).content)
     section = file.sections[0]
     margins = [section.header, section.footer, section.first_page_header, section.first_page_footer]
-    everything = words(file) + "".join(
+    everything = extract_text(file) + "".join(
         text for margin in margins for text in margin._element.itertext()
     )
     for text in _texts(sample(kind), kind):
@@ -195,34 +195,36 @@ def _texts(value: Any, kind: DocumentKind, path: str = "") -> Iterator[str]:
 
 @every_kind
 def test_missing_data_are_visible_and_reported(kind: DocumentKind) -> None:
-    empty = made(kind, "minimal")
+    empty = render_sample(kind, "minimal")
     assert set(empty.gaps) >= {"rubrik", "forbund.namn"}
-    assert "[saknas: rubrik]" in words(opened(empty.content))
+    assert "[saknas: rubrik]" in extract_text(open_docx(empty.content))
 
 
 @every_kind
 def test_hostile_text_is_there_as_text(kind: DocumentKind) -> None:
-    text = words(opened(made(kind, "hostile").content))
+    text = extract_text(open_docx(render_sample(kind, "hostile").content))
     assert "åäö 🙂 </w:t> & <x>" in text
     assert "{{dnr}}" in text
     assert text.count("ord ") >= 2_500
 
 
 def print_checksums() -> None:
-    sys.stdout.write(json.dumps({name: made(kind).sha256 for name, kind in KINDS.items()}))
+    sys.stdout.write(json.dumps({name: render_sample(kind).sha256 for name, kind in KINDS.items()}))
 
 
 def test_the_same_data_give_the_same_bytes_also_in_another_process() -> None:
-    there = json.loads(processes.run(print_checksums).stdout)
+    other_checksums = json.loads(processes.run(print_checksums).stdout)
     for name, kind in KINDS.items():
-        again = filled(kind, template(kind), sample(kind)).content
-        assert again == made(kind).content, name
-        assert there[name] == made(kind).sha256 == hashlib.sha256(again).hexdigest(), name
+        again = fill_template(kind, template(kind), sample(kind)).content
+        assert again == render_sample(kind).content, name
+        assert (
+            other_checksums[name] == render_sample(kind).sha256 == hashlib.sha256(again).hexdigest()
+        ), name
 
 
 @every_kind
 def test_the_document_says_what_it_is(kind: DocumentKind) -> None:
-    about = opened(made(kind).content).core_properties
+    about = open_docx(render_sample(kind).content).core_properties
     assert (about.title, about.subject, about.keywords) == (kind.title, "Styrelsen", "möte")
     assert (about.identifier, about.language) == ("1/2", "sv-SE")
     assert about.created == about.modified == datetime(2016, 11, 18, 13, tzinfo=UTC)
@@ -230,7 +232,7 @@ def test_the_document_says_what_it_is(kind: DocumentKind) -> None:
 
 @every_kind
 def test_headings_come_in_order_without_gaps(kind: DocumentKind) -> None:
-    body = opened(made(kind).content).element.body
+    body = open_docx(render_sample(kind).content).element.body
     styles = [e.get(qn("w:val")) for e in body.iter(qn("w:pStyle"))]
     levels = [int(s[-1]) for s in styles if re.fullmatch(r"(Heading|Bilagerubrik)\d", s)]
     assert levels[0] == 1
@@ -242,8 +244,8 @@ def test_headings_come_in_order_without_gaps(kind: DocumentKind) -> None:
 def test_no_borders_on_paragraphs_and_every_list_table_repeats_its_header(
     kind: DocumentKind,
 ) -> None:
-    file = opened(made(kind).content)
-    with zipfile.ZipFile(BytesIO(made(kind).content)) as archive:
+    file = open_docx(render_sample(kind).content)
+    with zipfile.ZipFile(BytesIO(render_sample(kind).content)) as archive:
         assert b"<w:pBdr" not in archive.read("word/styles.xml")
         assert "word/stylesWithEffects.xml" not in archive.namelist()
     for table in file.element.body.iter(qn("w:tbl")):
@@ -251,31 +253,37 @@ def test_no_borders_on_paragraphs_and_every_list_table_repeats_its_header(
             assert table.find(qn("w:tr")).find(f"{qn('w:trPr')}/{qn('w:tblHeader')}") is not None
 
 
-def test_each_paragraph_starts_its_att_satser_anew() -> None:
-    body = opened(made(PROTOKOLL).content).element.body
+def test_each_paragraph_restarts_its_att_sats_numbering() -> None:
+    body = open_docx(render_sample(PROTOKOLL).content).element.body
     numbers = [
         (p.find(f".//{qn('w:numId')}").get(qn("w:val")))
         for p in body.iter(qn("w:p"))
         if p.style == "Attsats"
     ]
     lists = [par[key] for par in sample(PROTOKOLL)["paragrafer"] for key in ("forslag", "beslut")]
-    expected = [n for n, one in enumerate(filter(None, lists)) for _ in one]
+    expected = [n for n, clauses in enumerate(filter(None, lists)) for _ in clauses]
     assert [sorted(set(numbers), key=int).index(n) for n in numbers] == expected
 
 
 def test_every_footer_of_the_minutes_has_a_place_for_each_signer() -> None:
     for kind in (PROTOKOLL, PROTOKOLLSUTDRAG):
-        footer = "".join(opened(made(kind).content).sections[0].footer._element.itertext())
+        footer = "".join(
+            open_docx(render_sample(kind).content).sections[0].footer._element.itertext()
+        )
         assert "Justering (sign)" in footer
         assert "Utdragsbestyrkande" in footer
-        assert all(one["namn"] in footer for one in sample(kind)["signatarer"])
+        assert all(signer["namn"] in footer for signer in sample(kind)["signatarer"])
 
 
 def test_the_decision_is_last_or_by_choice_first() -> None:
     data = sample(PROTOKOLL)
     for first in (False, True):
-        text = words(
-            opened(filled(PROTOKOLL, template(PROTOKOLL), {**data, "beslut_forst": first}).content)
+        text = extract_text(
+            open_docx(
+                fill_template(
+                    PROTOKOLL, template(PROTOKOLL), {**data, "beslut_forst": first}
+                ).content
+            )
         )
         background, decision = (
             "Medlemssamråd har hållits",
@@ -287,7 +295,7 @@ def test_the_decision_is_last_or_by_choice_first() -> None:
 
 def test_the_first_summons_does_not_say_revised() -> None:
     data = {**sample(KALLELSE), "reviderad": "", "andringar": []}
-    text = words(opened(filled(KALLELSE, template(KALLELSE), data).content))
+    text = extract_text(open_docx(fill_template(KALLELSE, template(KALLELSE), data).content))
     assert "Reviderad" not in text
     assert "För kännedom" in text
 
@@ -295,16 +303,16 @@ def test_the_first_summons_does_not_say_revised() -> None:
 def test_prose_from_a_text_field_becomes_paragraphs_and_bullets() -> None:
     data = sample(PROTOKOLL)
     data["paragrafer"] = [{**data["paragrafer"][0], "bakgrund": parse_prose("Först.\n- en\n- två")}]
-    file = opened(filled(PROTOKOLL, template(PROTOKOLL), data).content)
+    file = open_docx(fill_template(PROTOKOLL, template(PROTOKOLL), data).content)
     bullets = [p.text for p in file.paragraphs if p.style and p.style.name == "List Bullet"]
     assert bullets == ["en", "två"]
 
 
 def test_a_proof_keeps_places_to_write_in() -> None:
     data = {**sample(ANSLAGSBEVIS), "anslaget_tas_ned": "", "underskrift": {"namn": "", "roll": ""}}
-    rendered = filled(ANSLAGSBEVIS, template(ANSLAGSBEVIS), data)
+    rendered = fill_template(ANSLAGSBEVIS, template(ANSLAGSBEVIS), data)
     assert rendered.gaps == ()
-    assert "Anslaget tas ned" in words(opened(rendered.content))
+    assert "Anslaget tas ned" in extract_text(open_docx(rendered.content))
 
 
 def test_a_template_that_the_office_restyled_still_fills() -> None:
@@ -320,11 +328,13 @@ def test_a_template_that_the_office_restyled_still_fills() -> None:
     file.save(stream)
     restyled = stream.getvalue()
     assert validate_template(restyled, PROTOKOLL.vocabulary, required=PROTOKOLL.required) == []
-    rendered = filled(PROTOKOLL, restyled, sample(PROTOKOLL))
-    text = words(opened(rendered.content))
+    rendered = fill_template(PROTOKOLL, restyled, sample(PROTOKOLL))
+    text = extract_text(open_docx(rendered.content))
     assert find_leftover_braces(rendered.content) == []
     assert text.index("§ 70") < text.index("vice ordförande")
-    assert sorted(text.split()) == sorted(words(opened(made(PROTOKOLL).content)).split())
+    assert sorted(text.split()) == sorted(
+        extract_text(open_docx(render_sample(PROTOKOLL).content)).split()
+    )
 
 
 def _split_every_token(file: Document) -> None:
@@ -345,18 +355,22 @@ soffice = shutil.which("soffice")
 @pytest.mark.libreoffice
 @pytest.mark.slow
 def test_libreoffice_opens_every_document(tmp_path: Path) -> None:
-    wanted = {
+    phrases_by_kind = {
         KALLELSE: ["Vägen vidare", "600 000 kr", "1 (5)", "Bilaga 5"],
         PROTOKOLL: ["§ 57", "§ 70", "180 000 kr", "7 (7)", "Justering (sign)", "att"],
         PROTOKOLLSUTDRAG: ["§ 61", "§ 68", "Utdragets överensstämmelse"],
         ANSLAGSBEVIS: ["2016-12-20", "laglighetsprövning"],
     }
     for kind in KINDS.values():  # test_archival opens each with its example
-        if kind in wanted:
-            (tmp_path / f"{kind.name}.docx").write_bytes(made(kind).content)
+        if kind in phrases_by_kind:
+            (tmp_path / f"{kind.name}.docx").write_bytes(render_sample(kind).content)
         # The heading of 2 500 words takes most of the time, and is the same in all of them.
-        worst = context(kind, "hostile") if kind in wanted else worse(sample(kind))
-        hostile = filled(kind, template(kind), worst)
+        worst = (
+            build_context(kind, "hostile")
+            if kind in phrases_by_kind
+            else make_hostile(sample(kind))
+        )
+        hostile = fill_template(kind, template(kind), worst)
         (tmp_path / f"{kind.name}-hostile.docx").write_bytes(hostile.content)
     profile = f"-env:UserInstallation=file://{tmp_path}/profile"
     files = [str(path) for path in tmp_path.glob("*.docx")]
@@ -366,9 +380,9 @@ def test_libreoffice_opens_every_document(tmp_path: Path) -> None:
         capture_output=True,
         timeout=120,
     )
-    for kind, texts in wanted.items():
+    for kind, texts in phrases_by_kind.items():
         text = _pdf_text(tmp_path / f"{kind.name}.pdf")
-        assert [one for one in texts if one not in text] == []
+        assert [phrase for phrase in texts if phrase not in text] == []
         assert "åäö" in _pdf_text(tmp_path / f"{kind.name}-hostile.pdf")
     assert len(list(tmp_path.glob("*.pdf"))) == len(files)
 
@@ -385,9 +399,9 @@ def test_docxtpl_is_measured_with_a_template_that_gives_the_same_text() -> None:
         convert_template_to_docxtpl(PROTOKOLL, template(PROTOKOLL)),
         wrap_list_strings(sample(PROTOKOLL)),
     )
-    ours = made(PROTOKOLL).content
-    assert _letters(theirs) == _letters(ours)
+    ours = render_sample(PROTOKOLL).content
+    assert _text_without_whitespace(theirs) == _text_without_whitespace(ours)
 
 
-def _letters(content: bytes) -> str:
-    return "".join(words(opened(content)).split())
+def _text_without_whitespace(content: bytes) -> str:
+    return "".join(extract_text(open_docx(content)).split())

@@ -27,12 +27,20 @@ from app.funding.payments.services import adjusting
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.reporting.year_end import queries as year_end
-from tests.factories.books import BUREAU, DATA, KOMMUN, OPEN, printed_rows, rows_of, sie
-from tests.factories.economy import STAFF, financed
+from tests.factories.books import (
+    BUREAU,
+    DATA,
+    KOMMUN,
+    OPEN,
+    build_rows_from_outcomes,
+    printed_rows,
+    sie,
+)
+from tests.factories.economy import STAFF, create_financed_initiative
 from tests.factories.people import create_world
 
 # The year after OPEN, with one account more.
-NEXT = """
+NEXT_YEAR_RECORDS = """
 #KONTO 6420 Revision
 #IB 0 1930 400
 #IB 0 2067 -400
@@ -55,22 +63,25 @@ class Office:
         """Upload a bookkeeping file and return the resulting page."""
         # Put together here: for a large file the client would leave a temporary one open.
         boundary, body = encode_multipart({"file": FileStorage(io.BytesIO(content), name)})
-        kind = f"multipart/form-data; boundary={boundary}"
-        return self.client.post("/bokforing", data=body, content_type=kind, follow_redirects=True)
+        content_type = f"multipart/form-data; boundary={boundary}"
+        return self.client.post(
+            "/bokforing", data=body, content_type=content_type, follow_redirects=True
+        )
 
-    def send(self, page, action=None, **typed):
+    def send(self, page, action=None, **form_values):
         """Post the page's form; ``rad_x`` and ``insats_x`` stand for ``rad-x`` and ``insats-x``."""
         data = page.form(action) | {
-            re.sub("^(rad|insats)_", r"\1-", name): one for name, one in typed.items()
+            re.sub("^(rad|insats)_", r"\1-", name): field_value
+            for name, field_value in form_values.items()
         }
         return self.client.post(action or page.request.path, data=data, follow_redirects=True)
 
-    def fill(self, address, **typed):
-        return self.send(self.client.get(address), **typed)
+    def fill(self, url, **form_values):
+        return self.send(self.client.get(url), **form_values)
 
-    def press(self, book_id, act):
-        place = f"/bokforing/filer/{book_id}"
-        return self.send(self.client.get(place), f"{place}/{act}")
+    def press(self, book_id, action):
+        url = f"/bokforing/filer/{book_id}"
+        return self.send(self.client.get(url), f"{url}/{action}")
 
     def use(self, content, ends_on=None, **places):
         """Upload a file, confirm its period, place its accounts and put it in use."""
@@ -88,19 +99,21 @@ def office(db_session, client, sign_in, clock):
 
 @pytest.mark.both_databases
 def test_the_kommuns_file_gives_the_printed_tables_of_2018(office):
-    asked = office.bring((DATA / KOMMUN).read_bytes())
-    assert asked.heading == "Är det här förbundets bokföring för 2018?"
-    assert "222000-0001, som inte är förbundets" in asked.words
+    period_page = office.bring((DATA / KOMMUN).read_bytes())
+    assert period_page.heading == "Är det här förbundets bokföring för 2018?"
+    assert "222000-0001, som inte är förbundets" in period_page.words
 
-    placing = office.send(asked)
+    placing = office.send(period_page)
     assert placing.heading == "15 konton, 15 nya: vart hör de?"
-    own = ("14711", "14712", "2991", "2992", "20_58_10", "20_58_20", "20_58_30")
+    own_line_keys = ("14711", "14712", "2991", "2992", "20_58_10", "20_58_20", "20_58_30")
     kommun = f"member-{office.world.members[3].id}"
-    shown = office.send(placing, rad_3513=kommun, **{f"rad_{key}": "new" for key in own})
+    summary_page = office.send(
+        placing, rad_3513=kommun, **{f"rad_{key}": "new" for key in own_line_keys}
+    )
     assert queries.find_outcome(office.session, 2018) is None
     assert queries.find_pending_book(office.session, 2018).unplaced == []
 
-    year = office.send(shown, f"{shown.request.path}/anvand")
+    year = office.send(summary_page, f"{summary_page.request.path}/anvand")
     assert "Årets resultat −431 372 205 645" in year.words
 
     keys = {line.name: key for key, line in queries.load_lines(office.session).items()}
@@ -120,7 +133,10 @@ def test_the_kommuns_file_gives_the_printed_tables_of_2018(office):
         "note_5.salaries": keys["Upplupna löner"],
     }
     years = queries.map_outcomes_by_year(office.session, [2017, 2018])
-    assert rows_of([years[2018], years[2017]], notes).items() >= printed_rows(KOMMUN).items()
+    assert (
+        build_rows_from_outcomes([years[2018], years[2017]], notes).items()
+        >= printed_rows(KOMMUN).items()
+    )
 
     behind = office.client.get(f"/bokforing/2018/rader/{keys['Arena Ungdom']}").words
     assert "4631 Köp av verksamhet, Arena Ungdom 421 789,00 365 682,70" in behind
@@ -137,14 +153,14 @@ def test_the_kommuns_file_gives_the_printed_tables_of_2018(office):
 def test_next_year_only_the_new_account_is_asked_about(office):
     office.use(sie(), rad_4010="structural")
 
-    placing = office.send(office.bring(sie(NEXT, year=2017)))
+    placing = office.send(office.bring(sie(NEXT_YEAR_RECORDS, year=2017)))
     assert placing.heading == "4 konton, 1 nytt: vart hör det?"
     assert (placing.value("rad-6420"), placing.value("rad-4010")) == ("audit", "structural")
 
     assert "också i" not in office.send(placing, rad_4010="staff").words
     assert queries.find_outcome(office.session, 2016).lines["structural"] == 70_000
-    told = office.fill(placing.request.path, rad_4010="individual", everywhere="y")
-    assert "ändrad också i bokföringen för 2016" in told.words
+    response = office.fill(placing.request.path, rad_4010="individual", everywhere="y")
+    assert "ändrad också i bokföringen för 2016" in response.words
     version = queries.find_book_version(office.session, 2)
     office.fill(placing.request.path)
     assert queries.find_book_version(office.session, 2) == version
@@ -154,7 +170,7 @@ def test_next_year_only_the_new_account_is_asked_about(office):
 def test_an_account_that_has_another_name_is_asked_about_again(office):
     office.use(sie())
     renamed = '#KONTO 4010 "Tolkar"\n#KONTO 1930 "FÖRETAGSKONTO"\n#KONTO 2067 ""'
-    office.send(office.bring(sie(renamed + NEXT, year=2017)))
+    office.send(office.bring(sie(renamed + NEXT_YEAR_RECORDS, year=2017)))
     assert queries.get_book(office.session, 2).new == ["4010", "6420"]
 
 
@@ -201,7 +217,7 @@ def test_a_place_is_refused_by_the_service_too(office):
 def test_a_corrected_file_replaces_the_former_which_can_be_used_again(office):
     office.use(sie())
     office.use(sie(OPEN.replace("700", "600").replace("400", "500")))
-    states = lambda: [one.state for one in queries.list_books(office.session)]  # noqa: E731
+    states = lambda: [book.state for book in queries.list_books(office.session)]  # noqa: E731
     assert (states(), queries.find_outcome(office.session, 2016).result) == (
         ["in_use", "replaced"],
         40_000,
@@ -220,7 +236,7 @@ def test_a_corrected_file_replaces_the_former_which_can_be_used_again(office):
     assert (states(), queries.find_outcome(office.session, 2016).result) == (["in_use"], 30_000)
 
 
-def test_parts_of_a_year_stand_beside_each_other_and_the_latest_is_booked(office):
+def test_partial_years_coexist_and_latest_one_counts(office):
     assert (
         "Skriv en dag under den tiden"
         in office.send(office.bring(sie()), ends_on="2017-01-01").words
@@ -240,10 +256,10 @@ def test_parts_of_a_year_stand_beside_each_other_and_the_latest_is_booked(office
 def test_the_year_before_and_another_dimension_can_be_chosen(office):
     before = "#RAR -1 20150101 20151231" + OPEN.replace(" 0 ", " -1 ")
     objects = "#OUB -1 4010 {6 a} 5\n#OUB -1 4010 {1 b} 7"
-    asked = office.bring(sie(NEXT + before + objects))
+    period_page = office.bring(sie(NEXT_YEAR_RECORDS + before + objects))
     assert office.client.get("/bokforing/filer/1/konton").location.endswith("/period")
     assert "Ange vilket år" in office.client.get("/bokforing/filer/1").words
-    office.send(office.send(asked, year_index="-1"))
+    office.send(office.send(period_page, year_index="-1"))
 
     placing = office.fill("/bokforing/filer/1/period", dimension="1")
     assert placing.heading == "1 nytt objekt: vart hör det?"
@@ -253,30 +269,32 @@ def test_the_year_before_and_another_dimension_can_be_chosen(office):
     assert queries.map_outcomes_by_year(office.session, [2015, 2016]).keys() == {2015}
     posts = queries.find_outcome(office.session, 2015).posts
     assert {post.object_name: post.ore for post in posts if post.object_name} == {"b": 700}
-    assert office.bring(sie(NEXT + before + objects)).value("dimension") is not None
+    assert office.bring(sie(NEXT_YEAR_RECORDS + before + objects)).value("dimension") is not None
     assert queries.list_books(office.session)[0].dimension == "1"
 
 
 def test_comparison_figures_never_displace_the_years_own_books(office):
-    january = sie(NEXT + "#RAR -1 20160101 20161231" + OPEN.replace(" 0 ", " -1 "), year=2017)
+    january = sie(
+        NEXT_YEAR_RECORDS + "#RAR -1 20160101 20161231" + OPEN.replace(" 0 ", " -1 "), year=2017
+    )
     office.use(january, "2017-01-08")
-    assert booked_to(office, 2016) is None
+    assert get_booked_to(office, 2016) is None
     assert "/bokforing/filer/1" in office.client.get("/bokforing/2016").text
     office.press(1, "jamforelsetal")
-    assert booked_to(office, 2016) == date(2016, 12, 31)
+    assert get_booked_to(office, 2016) == date(2016, 12, 31)
     assert queries.find_outcome(office.session, 2016).compared
     office.press(1, "jamforelsetal")
-    assert booked_to(office, 2016) is None
+    assert get_booked_to(office, 2016) is None
     office.press(1, "jamforelsetal")
 
     office.use(sie(), "2016-11-30")
 
     booked = queries.find_outcome(office.session, 2016)
     assert (booked.ends_on, booked.whole_year) == (date(2016, 11, 30), False)
-    assert booked_to(office, 2016) == booked.ends_on
+    assert get_booked_to(office, 2016) == booked.ends_on
 
 
-def booked_to(office, year):
+def get_booked_to(office, year):
     """Return the date a year is booked to, asserting that Året and the annual report agree."""
     office.session.commit()
     day = year_end.load_year(office.session, year).facts.booked_to
@@ -285,7 +303,7 @@ def booked_to(office, year):
     return day
 
 
-def test_the_office_is_told_when_a_file_is_older_or_shorter_than_it_seems(office):
+def test_office_is_warned_when_file_is_older_or_shorter_than_it_seems(office):
     office.use(sie(f"#GEN 20170420{OPEN}"))
 
     january = office.bring(sie(f"#GEN 20170105{OPEN}"))
@@ -296,19 +314,19 @@ def test_the_office_is_told_when_a_file_is_older_or_shorter_than_it_seems(office
     assert queries.find_outcome(office.session, 2016).book_id == 1
 
 
-def test_rule_books_a_year_that_opens_otherwise_than_the_last_closed_is_warned_of(office):
+def test_rule_books_opening_balance_differing_from_last_closing_is_flagged(office):
     office.use(sie())
-    year = office.use(sie(NEXT.replace("400", "410").replace("350", "360"), year=2017))
+    year = office.use(sie(NEXT_YEAR_RECORDS.replace("400", "410").replace("350", "360"), year=2017))
 
-    told = "1930 Företagskonto slutade förra året på 400 kr men börjar året på 410 kr."
-    assert f"{told} Det skiljer 10 kr." in year.words
-    assert [one.account for one in queries.list_opening_gaps_for_year(office.session, 2017)] == [
+    warning = "1930 Företagskonto slutade förra året på 400 kr men börjar året på 410 kr."
+    assert f"{warning} Det skiljer 10 kr." in year.words
+    assert [gap.account for gap in queries.list_opening_gaps_for_year(office.session, 2017)] == [
         "1930"
     ]
 
-    office.use(sie("#KPTYP KOMMUNBAS" + NEXT.replace("1930", "1951"), year=2018))
-    (found,) = queries.list_opening_gaps_for_year(office.session, 2018)
-    assert (found.name, found.closed, found.opened) == ("Kassa och bank", 36_000, 40_000)
+    office.use(sie("#KPTYP KOMMUNBAS" + NEXT_YEAR_RECORDS.replace("1930", "1951"), year=2018))
+    (cash_gap,) = queries.list_opening_gaps_for_year(office.session, 2018)
+    assert (cash_gap.name, cash_gap.closed, cash_gap.opened) == ("Kassa och bank", 36_000, 40_000)
 
 
 def test_a_list_without_a_period_is_asked_for_it_and_sent_twice_is_one_book(office):
@@ -329,9 +347,9 @@ def test_a_list_without_a_period_is_asked_for_it_and_sent_twice_is_one_book(offi
     )
 
 
-def test_destroyed_letters_are_taken_from_an_earlier_file(office):
+def test_garbled_account_names_are_taken_from_earlier_file(office):
     office.use(sie())
-    office.bring(sie(NEXT, year=2017).decode(errors="replace").encode())
+    office.bring(sie(NEXT_YEAR_RECORDS, year=2017).decode(errors="replace").encode())
 
     assert queries.list_books(office.session)[0].parsed.names["1930"] == "Företagskonto"
 
@@ -344,21 +362,21 @@ def test_rule_paid_an_object_on_an_initiative_is_compared_with_what_was_paid(
     db_session, client, sign_in, clock
 ):
     office = Office(db_session, client, sign_in)
-    found, _ = financed(db_session, office.world)
+    initiative, _ = create_financed_initiative(db_session, office.world)
     clock.stop("2017-09-15T12:00")
     office.actor = sign_in(client, office.world.administrator)
     entry = adjusting.Adjustment(
-        office.actor, found, payments.get_account_version(db_session, found), "A1"
+        office.actor, initiative, payments.get_account_version(db_session, initiative), "A1"
     )
     adjusting.record_earlier_payment(
         db_session, entry, amounts={STAFF: 45_000}, day=date(2017, 4, 3)
     )
-    project = f'#OBJEKT 6 1 "{found.name}"\n#OUB 0 4010 {{6 1}} 500'
+    project = f'#OBJEKT 6 1 "{initiative.name}"\n#OUB 0 4010 {{6 1}} 500'
 
     year = office.use(sie(OPEN + project, year=2017), "2017-08-31")
-    assert f"{found.name} 500 – 450 50 kr mer bokfört än utbetalt" in year.words
-    assert booked_by_initiative(db_session) == {found.id: 50_000}
-    assert "Summa 500,00" in client.get(f"/bokforing/2017/insatser/{found.id}").words
+    assert f"{initiative.name} 500 – 450 50 kr mer bokfört än utbetalt" in year.words
+    assert booked_by_initiative(db_session) == {initiative.id: 50_000}
+    assert "Summa 500,00" in client.get(f"/bokforing/2017/insatser/{initiative.id}").words
     assert (
         "Stämmer"
         in office.use(sie(OPEN + project.replace("500", "450"), year=2017), "2017-08-31").words
@@ -367,14 +385,14 @@ def test_rule_paid_an_object_on_an_initiative_is_compared_with_what_was_paid(
     office.fill("/bokforing/filer/2/konton", insats_6_58_1="")
     assert booked_by_initiative(db_session) == {}
 
-    own_account = sie(OPEN.replace("4010", "4011") + f'#KONTO 4011 "{found.name}"', year=2017)
+    own_account = sie(OPEN.replace("4010", "4011") + f'#KONTO 4011 "{initiative.name}"', year=2017)
     office.use(own_account, "2017-08-31")
     booked = queries.find_outcome(db_session, 2017)
-    assert booked_by_initiative(db_session) == {found.id: 70_000}
+    assert booked_by_initiative(db_session) == {initiative.id: 70_000}
     assert booked.lines["individual"] == 70_000
 
 
-def test_own_lines_are_added_renamed_and_removed_while_nothing_stands_on_them(office):
+def test_own_lines_are_added_renamed_and_removed_only_when_unused(office):
     lines, line = "/bokforing/egna-rader", "/bokforing/egna-rader/1"
     assert "finns redan" in office.fill(lines, name="lokalhyra").words
     office.fill(lines, name="Individinriktade insatser, ESF")
@@ -425,49 +443,52 @@ def test_page_and_command_refuse_the_broken_and_the_too_large_alike(office, app,
     file, run = tmp_path / "bok.se", app.test_cli_runner().invoke
     broken, large = sie(OPEN.replace("700", "710")), b"#" * (25 * 1024**2 + 1)
 
-    for content, status, told in ((broken, 422, "det skiljer 10"), (large, 413, "större än 25 MB")):
+    for content, status, error in (
+        (broken, 422, "det skiljer 10"),
+        (large, 413, "större än 25 MB"),
+    ):
         file.write_bytes(content)
         page, command = office.bring(content), run(args=["books", "read", str(file), "--json"])
         assert (page.status_code, command.exit_code, command.stdout) == (status, 1, "")
-        assert told in page.words
-        assert told in command.stderr
+        assert error in page.words
+        assert error in command.stderr
     assert queries.list_books(office.session) == []
 
 
 def test_the_command_prints_what_was_understood(app):
     run, args = app.test_cli_runner().invoke, ["books", "read", str(DATA / BUREAU)]
 
-    found = json.loads(run(args=[*args, "--json"]).stdout)
-    year = found["years"]["0"]
-    assert (found["accounts"], found["vouchers"], found["booked_to"]) == (29, 12, "2024-12-31")
+    parsed = json.loads(run(args=[*args, "--json"]).stdout)
+    year = parsed["years"]["0"]
+    assert (parsed["accounts"], parsed["vouchers"], parsed["booked_to"]) == (29, 12, "2024-12-31")
     assert (year["sum_ub"], year["sum_res"], year["state"]) == ("423486.30", "-423486.30", "open")
-    assert {one["account"]: one for one in year["balances"]}["4020"]["objects"][
+    assert {balance["account"]: balance for balance in year["balances"]}["4020"]["objects"][
         "6:203"
     ] == "596000.00"
     assert "varav 203 SÖKA" in run(args=args).stdout
 
 
-def test_ten_years_are_asked_for_in_as_many_statements_as_one(office, counting):
+def test_key_figures_for_ten_years_take_five_queries(office, counting):
     for year in range(2009, 2019):
         book = services.add_book(
             office.session,
             actor=office.actor,
             upload=services.parse_upload("bok.se", sie(year=year)),
         )
-        on = {"actor": office.actor, "book": book}
+        kwargs = {"actor": office.actor, "book": book}
         period = services.Period(date(year, 12, 31), book.chart, "")
-        services.confirm_period(office.session, **on, version=book.version_id, period=period)
+        services.confirm_period(office.session, **kwargs, version=book.version_id, period=period)
         places = queries.suggest_placements(office.session, book)
-        services.place_accounts(office.session, **on, version=book.version_id, places=places)
-        services.use_book(office.session, **on, version=book.version_id)
+        services.place_accounts(office.session, **kwargs, version=book.version_id, places=places)
+        services.use_book(office.session, **kwargs, version=book.version_id)
     office.session.flush()
     office.session.expire_all()
 
-    with counting() as asked:
-        found = queries.map_key_figures_by_year(office.session, range(2009, 2019))
+    with counting() as statements_run:
+        figures_by_year = queries.map_key_figures_by_year(office.session, range(2009, 2019))
 
-    assert [one.result for one in found.values()] == [30_000] * 10
-    assert len(asked) == 5
+    assert [year_figures.result for year_figures in figures_by_year.values()] == [30_000] * 10
+    assert len(statements_run) == 5
 
 
 def test_the_office_and_the_auditor_fetch_the_file_until_it_is_weeded_out(

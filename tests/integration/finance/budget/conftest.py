@@ -17,7 +17,7 @@ class Desk:
     def __init__(self, session, client, sign_in):
         self.session, self.client, self.world = session, client, create_world(session)
         self.actor = cycle.office(self.world)
-        self.ids = [one.id for one in self.world.members]
+        self.ids = [member.id for member in self.world.members]
         sign_in(client, self.world.director)
 
     def send(self, address, data):
@@ -27,10 +27,10 @@ class Desk:
     def fill(self, address, more=(), **typed):
         return self.send(address, self.client.get(address).form() | dict(more) | typed)
 
-    def share(self, year=2018, total="8 000 000", keys=("90", "10"), **typed):
+    def share(self, year=2018, total="8 000 000", keys=("90", "10"), **form_values):
         """Post the total contribution and the key that splits it between members."""
-        named = {f"key-{one}": key for one, key in zip(self.ids[3:], keys, strict=True)}
-        return self.fill(f"/bidrag/{year}/nyckel", named, total=total, **typed)
+        named = {f"key-{member_id}": key for member_id, key in zip(self.ids[3:], keys, strict=True)}
+        return self.fill(f"/bidrag/{year}/nyckel", named, total=total, **form_values)
 
     def draft(self, year=2018, frame="5 000 000", **amounts):
         page = self.send(f"/budget/{year}", {})
@@ -52,14 +52,14 @@ class Desk:
 
     def frames(self):
         self.session.expire_all()
-        return {one.year: one.ore // 100 for one in frame_queries.list_frames(self.session)}
+        return {frame.year: frame.ore // 100 for frame in frame_queries.list_frames(self.session)}
 
     def duties(self):
         self.session.expire_all()
         return {
-            one.kind: one.reference
-            for one in calendar.list_duties(self.session, 2017)
-            if one.done_on
+            duty.kind: duty.reference
+            for duty in calendar.list_duties(self.session, 2017)
+            if duty.done_on
         }
 
 

@@ -17,12 +17,16 @@ from tests.factories.meetings import create_meeting
 HOME, ACT = "/samrad/2018", "/samrad/2018/andra"
 
 
-def link_in(mail):
+def extract_answer_link(mail):
     return re.search(r"/samrad/svar/\S+", mail.body)[0]
 
 
-def answer(client, link, **typed):
-    data = client.get(link).form() | {"stance": "remarks", "answered_by": "Siv Alm, chef"} | typed
+def post_answer(client, link, **form_values):
+    data = (
+        client.get(link).form()
+        | {"stance": "remarks", "answered_by": "Siv Alm, chef"}
+        | form_values
+    )
     return client.post(link, data=data, follow_redirects=True)
 
 
@@ -34,29 +38,30 @@ def test_members_answer_once_each_and_the_board_gets_the_views_as_an_annex(
     desk.fill(HOME, {f"email-{desk.ids[-1]}": "kansli@norrsele.example"})
     assert "redan utskickat" in desk.send(HOME, desk.sent).words
     (mail,) = outbox()
-    link = link_in(mail)
+    link = extract_answer_link(mail)
     desk.fill("/budget/2018/1/andra", {"individual-0": "1"})
     assert "har ändrats sedan förslaget skickades ut" in desk.client.get(HOME).words
     assert "utskickad på samråd" in desk.press("ta-bort").words
 
     assert "5 000 000" in " ".join(member.get(link).words.split())
     assert member.get(f"{link}/forslag.docx").data == desk.client.get(f"{HOME}/forslag.docx").data
-    assert "Skriv medlemmens synpunkter" in answer(member, link).words
-    assert "personnummer" in answer(member, link, text="Om 19121212-1212").words
-    answer(member, link, text="Mer till kusten.")
-    answer(member, link, text="Mer till kusten.", version=0)
-    assert "Svaret har ändrats" in answer(member, link, text="Sent", version=0).words
-    answer(member, link, text="Mer till inlandet.")
-    assert [one.heading[:8] for one in outbox()[1:]] == ["Ert svar"] * 2
-    typed = f"{HOME}/medlemmar/{desk.ids[0]}"
+    assert "Skriv medlemmens synpunkter" in post_answer(member, link).words
+    assert "personnummer" in post_answer(member, link, text="Om 19121212-1212").words
+    post_answer(member, link, text="Mer till kusten.")
+    post_answer(member, link, text="Mer till kusten.", version=0)
+    assert "Svaret har ändrats" in post_answer(member, link, text="Sent", version=0).words
+    post_answer(member, link, text="Mer till inlandet.")
+    assert [email.heading[:8] for email in outbox()[1:]] == ["Ert svar"] * 2
+    member_url = f"{HOME}/medlemmar/{desk.ids[0]}"
     assert (
-        "skickades ut" in answer(desk.client, typed, stance="agrees", answered_on="1/2 2017").words
+        "skickades ut"
+        in post_answer(desk.client, member_url, stance="agrees", answered_on="1/2 2017").words
     )
     assert (
         "eller ett tidigare"
-        in answer(desk.client, typed, stance="agrees", answered_on="16/2 2017").words
+        in post_answer(desk.client, member_url, stance="agrees", answered_on="16/2 2017").words
     )
-    answer(desk.client, typed, stance="agrees")
+    post_answer(desk.client, member_url, stance="agrees")
     assert "redan svarat" in desk.send(ACT, {"do": "ta-tillbaka"}).words
     assert desk.client.get(f"{HOME}/svar.docx").data.startswith(b"PK")
 
@@ -69,23 +74,23 @@ def test_members_answer_once_each_and_the_board_gets_the_views_as_an_annex(
     case_id = queries.find_budget_year(desk.session, 2018).case_id
     item = agenda_queries.find_item_about_case(desk.session, meeting_id=meeting.id, case_id=case_id)
     titles = desk.session.scalars(select(Annex.title).order_by(Annex.id))
-    assert [one[:13] for one in titles] == ["Förslag till ", "Medlemssamråd"]
+    assert [title[:13] for title in titles] == ["Förslag till ", "Medlemssamråd"]
     assert "2 av 5 medlemmar har svarat" in item.background
     annex = docx.Document(io.BytesIO(desk.client.get(f"{HOME}/svar.docx").data))
-    assert [one.text for one in annex.paragraphs if "Mer till" in one.text] == [
+    assert [paragraph.text for paragraph in annex.paragraphs if "Mer till" in paragraph.text] == [
         "Mer till inlandet."
     ]
 
 
-def test_a_link_ends_with_a_new_one_and_the_samrad_with_the_decision(desk, client, outbox):
+def test_new_link_replaces_old_and_budget_decision_ends_consultation(desk, client, outbox):
     assert "inget budgetförslag" in desk.send(HOME, {"due_on": "2017-03-01"}).words
     desk.draft()
     assert "i dag eller senare" in desk.fill(HOME, due_on="2017-02-14").words
     desk.fill(HOME)
     for _ in range(2):
         desk.fill(f"{HOME}/medlemmar/{desk.ids[0]}/lank", email="af@example.se")
-    old, new = map(link_in, outbox())
-    assert [client.get(one).status_code for one in (old, new)] == [404, 200]
+    old, new = map(extract_answer_link, outbox())
+    assert [client.get(link).status_code for link in (old, new)] == [404, 200]
     desk.send(ACT, {"do": "ta-tillbaka"})
     assert client.get(new).status_code == 404
 
@@ -101,13 +106,19 @@ def test_a_link_ends_with_a_new_one_and_the_samrad_with_the_decision(desk, clien
 def test_the_whole_verksamhetsplan_goes_out_once_nothing_stops_it(desk, outbox):
     desk.share()
     desk.draft()
-    found = writing.create_document(desk.session, actor=desk.actor, kind=PaperKind.PLAN, year=2018)
+    document = writing.create_document(
+        desk.session, actor=desk.actor, kind=PaperKind.PLAN, year=2018
+    )
 
     def write(text):
-        for one in found.sections:
-            own = {"section_id": one.id, "version": one.version_id, "heading": one.heading}
+        for section in document.sections:
+            section_args = {
+                "section_id": section.id,
+                "version": section.version_id,
+                "heading": section.heading,
+            }
             writing.save_section(
-                desk.session, actor=desk.actor, document_id=found.id, text=text, **own
+                desk.session, actor=desk.actor, document_id=document.id, text=text, **section_args
             )
 
     write("Om 19121212-1212.")
@@ -134,9 +145,9 @@ def test_a_link_takes_ten_answers_and_none_long_after_the_last_day(desk, new_cli
     member, email = new_client(), "kansli@norrsele.example"
     desk.draft()
     desk.fill(HOME, {f"email-{desk.ids[-1]}": email})
-    link = link_in(outbox()[0])
+    link = extract_answer_link(outbox()[0])
 
-    responses = [answer(member, link, text=f"Synpunkt {n}") for n in range(11)]
+    responses = [post_answer(member, link, text=f"Synpunkt {n}") for n in range(11)]
 
     assert [response.status_code for response in responses] == [200] * 10 + [429]
     assert SENTENCES["consultation.link_used_up"] in responses[-1].words  # no day to wait for

@@ -11,28 +11,33 @@ from app.finance.budget import queries
 XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 
 
-def standing(desk, at=-1):
+def reload_contribution(desk, index=-1):
     desk.session.expire_all()
-    return queries.list_shares_for_year(desk.session, 2018)[at]
+    return queries.list_shares_for_year(desk.session, 2018)[index]
 
 
 def test_contributions_are_requested_in_parts_registered_mailed_and_received(desk, outbox):
     desk.share()
     first, last = desk.ids[3:]
-    typed = {f"email-{last}": "kassa@norrsele.example", f"ore-{first}": "", "giro": "670-6600"}
+    form_values = {
+        f"email-{last}": "kassa@norrsele.example",
+        f"ore-{first}": "",
+        "giro": "670-6600",
+    }
 
-    page = desk.fill("/bidrag/2018/begar?delar=2", typed, message="Första halvåret.")
+    page = desk.fill("/bidrag/2018/begar?delar=2", form_values, message="Första halvåret.")
 
     assert "diarieförd för 3 medlemmar. 2 saknar e-post" in page.words
     assert "har ändrats" in desk.send("/bidrag/2018/begar", desk.sent).words
     (mail,) = outbox()
     assert (mail.recipient, len(mail.attachments)) == ("kassa@norrsele.example", 1)
     assert "100\xa0000\xa0kr" in mail.body
-    found = queries.find_contribution_year(desk.session, 2018)
-    assert [one.direction for one in register.list_records(desk.session, found.case_id)] == [
-        "out"
-    ] * 3
-    home, entry = f"/bidrag/2018/medlemmar/{last}", found.contributions[-1].entries[0]
+    contribution_year = queries.find_contribution_year(desk.session, 2018)
+    assert [
+        record.direction
+        for record in register.list_records(desk.session, contribution_year.case_id)
+    ] == ["out"] * 3
+    home, entry = f"/bidrag/2018/medlemmar/{last}", contribution_year.contributions[-1].entries[0]
     letter = docx.Document(
         io.BytesIO(desk.client.get(f"{home}/poster/{entry.id}/begaran.docx").data)
     )
@@ -42,27 +47,33 @@ def test_contributions_are_requested_in_parts_registered_mailed_and_received(des
     desk.fill(home, ore="60 000")
     assert "har ändrats" in desk.send(home, desk.sent).words
     assert desk.client.get(home).value("ore") == "40\xa0000"
-    assert (standing(desk).requested, standing(desk).received) == (100_000_00, 60_000_00)
+    assert (reload_contribution(desk).requested, reload_contribution(desk).received) == (
+        100_000_00,
+        60_000_00,
+    )
     desk.send(f"{home}/poster/{entry.id}", desk.client.get(home).form())
-    assert (standing(desk).requested, standing(desk).to_request) == (0, 140_000_00)
+    assert (reload_contribution(desk).requested, reload_contribution(desk).to_request) == (
+        0,
+        140_000_00,
+    )
     assert "återkallad" in outbox()[-1].heading
     assert desk.client.get("/bidrag/2018/bidrag.xlsx").mimetype == XLSX
 
 
-def test_what_does_not_fit_is_refused_with_its_cause(desk):
+def test_invalid_contribution_input_is_refused_with_reason(desk):
     last = desk.ids[-1]
     home, asking = f"/bidrag/2018/medlemmar/{last}", "/bidrag/2018/begar"
     assert "blir 99,5" in desk.share(keys=("90", "9,5")).words
     assert "Norrsele kommun: Skriv andelen" in desk.share(keys=("90", "4 100")).words
     desk.share(keys=("36 900", "4 100"), basis="inhabitants")
-    nobody = {f"ore-{one}": "" for one in desk.ids[1:]}
+    nobody = {f"ore-{member_id}": "" for member_id in desk.ids[1:]}
 
-    for typed, told in (
+    for form_values, error in (
         ({f"ore-{last}": "200 001"}, "återstår 200"),
         ({"due_on": "2017-02-14"}, "i dag eller senare"),
         (nobody, "minst en medlem"),
     ):
-        assert told in desk.fill(asking, typed, giro="670-6600").words
+        assert error in desk.fill(asking, form_values, giro="670-6600").words
     assert "Skriv högst det" in desk.fill(home, ore="200 001").words
     assert "över noll" in desk.fill(home, ore="0").words
     assert "Kontrollera årtalet" in desk.fill(home, day="2015-02-14").words
@@ -71,7 +82,10 @@ def test_what_does_not_fit_is_refused_with_its_cause(desk):
     assert "hela kronor" in desk.fill(f"{home}/beslut", decided="-5").words
     desk.fill(home)
     assert "kan inte vara lägre" in desk.share(total="4 000 000", basis="per_cent").words
-    assert (standing(desk).decided, standing(desk).requested) == (200_000_00, 0)
+    assert (reload_contribution(desk).decided, reload_contribution(desk).requested) == (
+        200_000_00,
+        0,
+    )
 
 
 def test_a_draft_follows_the_contributions_and_next_year_has_the_key(desk):
@@ -83,7 +97,7 @@ def test_a_draft_follows_the_contributions_and_next_year_has_the_key(desk):
     assert desk.plan().contributions(2020) == 7_950_000_00
     desk.enter()
     desk.share(total="8 400 000")
-    assert standing(desk).decided == 150_000_00
+    assert reload_contribution(desk).decided == 150_000_00
     assert "men budgeten har 7" in desk.client.get("/budget/2018").words
     assert desk.client.get("/bidrag/2019/nyckel").value(f"key-{desk.ids[-1]}") == "10"
 
@@ -95,8 +109,10 @@ def test_a_late_contribution_is_a_task_until_it_has_come_and_can_be_reminded_of(
     desk.share()
     last = desk.ids[-1]
     home, task = f"/bidrag/2018/medlemmar/{last}", "Påminn Norrsele kommun om bidraget för 2018"
-    typed = {f"ore-{one}": "" for one in desk.ids[1:-1]} | {f"email-{last}": "k@norrsele.example"}
-    desk.fill("/bidrag/2018/begar", typed, giro="670-6600", due_on="2017-02-15")
+    form_values = {f"ore-{member_id}": "" for member_id in desk.ids[1:-1]} | {
+        f"email-{last}": "k@norrsele.example"
+    }
+    desk.fill("/bidrag/2018/begar", form_values, giro="670-6600", due_on="2017-02-15")
     desk.fill(home, ore="50 000")
     assert task not in desk.client.get("/oversikt").words
     clock.move(days=1)

@@ -18,7 +18,7 @@ from app.funding.payments import queries as payments
 from app.funding.payments.services import adjusting
 from app.funding.rulings.queries import frame as frame_queries
 from app.reporting.year_end.queries.exports import build_export
-from tests.factories.economy import KR, RENT, STAFF, financed
+from tests.factories.economy import KR, RENT, STAFF, create_financed_initiative
 from tests.factories.reports import create_initiative, send_report
 
 SIE = """#FLAGGA 0
@@ -40,52 +40,63 @@ SIE = """#FLAGGA 0
 """
 
 
-def book(desk, ends_on):
-    session, who = desk.session, {"actor": desk.actor}
+def import_books(desk, ends_on):
+    session, actor_kwarg = desk.session, {"actor": desk.actor}
     brought = bookkeeping.parse_upload("bok.se", SIE.format(year=ends_on.year).encode("cp437"))
-    made = bookkeeping.add_book(session, upload=brought, **who)
-    period = bookkeeping.Period(ends_on, AccountChart.BAS, made.dimension)
-    bookkeeping.confirm_period(session, book=made, version=made.version_id, period=period, **who)
-    places = books.suggest_placements(session, made)
-    bookkeeping.place_accounts(session, book=made, version=made.version_id, places=places, **who)
-    bookkeeping.use_book(session, book=made, version=made.version_id, **who)
+    new_book = bookkeeping.add_book(session, upload=brought, **actor_kwarg)
+    period = bookkeeping.Period(ends_on, AccountChart.BAS, new_book.dimension)
+    bookkeeping.confirm_period(
+        session, book=new_book, version=new_book.version_id, period=period, **actor_kwarg
+    )
+    places = books.suggest_placements(session, new_book)
+    bookkeeping.place_accounts(
+        session, book=new_book, version=new_book.version_id, places=places, **actor_kwarg
+    )
+    bookkeeping.use_book(session, book=new_book, version=new_book.version_id, **actor_kwarg)
 
 
 @pytest.fixture
-def found(desk, clock, sign_in):
+def initiative(desk, clock, sign_in):
     """Vägen vidare in August 2017: 100 000 kr granted, 50 000 paid and 5 000 given back."""
-    made, _ = financed(desk.session, desk.world)
+    financed_initiative, _ = create_financed_initiative(desk.session, desk.world)
     clock.stop("2017-08-10T12:00")
     sign_in(desk.client, desk.world.director)
 
     def entry():
         return adjusting.Adjustment(
-            desk.actor, made, payments.get_account_version(desk.session, made), ""
+            desk.actor,
+            financed_initiative,
+            payments.get_account_version(desk.session, financed_initiative),
+            "",
         )
 
     paid = {STAFF: 40_000 * KR, RENT: 10_000 * KR}
     adjusting.record_earlier_payment(desk.session, entry(), amounts=paid, day=date(2017, 4, 3))
     adjusting.release_to_frame(desk.session, entry(), amounts={RENT: 5_000 * KR})
-    return made
+    return financed_initiative
 
 
-def cells(page, label):
-    row = next(one for one in page.tree.iter("tr") if "".join(one[0].itertext()).strip() == label)
-    return [" ".join("".join(one.itertext()).split()) for one in row[1:]]
+def read_row_cells(page, label):
+    row = next(
+        table_row
+        for table_row in page.tree.iter("tr")
+        if "".join(table_row[0].itertext()).strip() == label
+    )
+    return [" ".join("".join(cell.itertext()).split()) for cell in row[1:]]
 
 
 @pytest.mark.both_databases
-def test_every_amount_is_counted_once_and_opens_the_rows_that_it_is_the_sum_of(desk, found):
+def test_every_amount_is_counted_once_and_opens_the_rows_that_it_is_the_sum_of(desk, initiative):
     desk.fill("/ansokningar/ram?ar=2017", ore="300 000")
     desk.share(2017, total="400 000")
     desk.fill(f"/bidrag/2017/medlemmar/{desk.ids[1]}", ore="100 000")
     desk.send("/budget/2017", {})
     desk.fill("/budget/2017/1/andra", {"rent-0": "12 000"})
-    book(desk, date(2017, 6, 30))
+    import_books(desk, date(2017, 6, 30))
 
     page = desk.client.get("/ekonomi")
 
-    assert cells(page, "Vägen vidare") == [
+    assert read_row_cells(page, "Vägen vidare") == [
         "95 000",
         "100 000",
         "5 000",
@@ -94,9 +105,17 @@ def test_every_amount_is_counted_once_and_opens_the_rows_that_it_is_the_sum_of(d
         "95 000",
         "0",
     ]
-    assert cells(page, "Lokalhyra") == ["12 000", "–", "–", "–", "5 000", "12 000", "7 000"]
-    assert cells(page, "Summa insatser")[0::6] == ["300 000", "200 000"]
-    assert cells(page, "Resultat")[4] == "48 000"
+    assert read_row_cells(page, "Lokalhyra") == [
+        "12 000",
+        "–",
+        "–",
+        "–",
+        "5 000",
+        "12 000",
+        "7 000",
+    ]
+    assert read_row_cells(page, "Summa insatser")[0::6] == ["300 000", "200 000"]
+    assert read_row_cells(page, "Resultat")[4] == "48 000"
     assert frame_queries.load_frame_facts(desk.session).decided[2017] == 95_000 * KR
     opened = {}
     for link in page.tree.iterfind(".//td//a"):
@@ -107,27 +126,29 @@ def test_every_amount_is_counted_once_and_opens_the_rows_that_it_is_the_sum_of(d
         assert "".join(last.itertext()).strip() == f"{link.text}\xa0kr"
     assert len(opened) > 10
     content = desk.client.get("/ekonomi/2017/budgetuppfoljning.xlsx").data
-    table, grounds = (list(one.values) for one in openpyxl.load_workbook(io.BytesIO(content)))
+    table, grounds = (list(sheet.values) for sheet in openpyxl.load_workbook(io.BytesIO(content)))
     assert ("Vägen vidare", 95_000, 100_000, 5_000, 50_000, 42_000, 95_000, 0) in table
     assert ("Vägen vidare", "Återfört", "Återföring till ramen", "2017-08-10", 5_000) in grounds
     assert desk.client.get("/ekonomi/2017/rader/audit").status_code == 404
 
 
-def test_the_forecast_follows_the_reports_and_is_judged_a_year_later(desk, found, clock, sign_in):
-    send_report(desk.session, desk.actor, found, {STAFF: 30_000 * KR}, accept=True)
+def test_the_forecast_follows_the_reports_and_is_judged_a_year_later(
+    desk, initiative, clock, sign_in
+):
+    send_report(desk.session, desk.actor, initiative, {STAFF: 30_000 * KR}, accept=True)
     clock.stop("2018-02-20T12:00")
-    send_report(desk.session, desk.actor, found, {STAFF: 40_000 * KR, RENT: 10_000 * KR})
+    send_report(desk.session, desk.actor, initiative, {STAFF: 40_000 * KR, RENT: 10_000 * KR})
     forecast = read_ledger(desk.session, 2017).by_initiative(Measure.FORECAST, 2017)
-    assert forecast == {found.id: 50_000 * KR}
-    book(desk, date(2017, 12, 31))
+    assert forecast == {initiative.id: 50_000 * KR}
+    import_books(desk, date(2017, 12, 31))
     clock.stop("2018-08-20T12:00")
     sign_in(desk.client, desk.world.director)
     desk.send("/budget/2018", {})
 
-    told = " ".join(desk.client.get("/ekonomi").words.split())
+    page_text = " ".join(desk.client.get("/ekonomi").words.split())
 
-    assert "den 20 augusti 2017 blir prognosen för kostnaderna det året 95 000 kr" in told
-    assert "Bokfört blev 52 000 kr. Prognosen var 43 000 kr eller 83 % för hög" in told
+    assert "den 20 augusti 2017 blir prognosen för kostnaderna det året 95 000 kr" in page_text
+    assert "Bokfört blev 52 000 kr. Prognosen var 43 000 kr eller 83 % för hög" in page_text
     assert desk.plan().by_line() == {
         "state": 100_000 * KR,
         "individual": 45_000 * KR,
@@ -137,12 +158,12 @@ def test_the_forecast_follows_the_reports_and_is_judged_a_year_later(desk, found
     assert queries.name_budget_using_line(desk.session, "audit") == ""
 
 
-def test_the_statements_of_the_page_do_not_grow_with_years_or_rows(desk, found, counting):
+def test_the_statements_of_the_page_do_not_grow_with_years_or_rows(desk, initiative, counting):
     def add(year):
         desk.share(year)
         desk.draft(year)
         desk.enter(year, day=f"{year - 1}-11-20")
-        book(desk, date(year, 6, 30))
+        import_books(desk, date(year, 6, 30))
         for name in ("Ett", "Två"):
             create_initiative(desk.session, desk.actor, f"{name} {year}", year=year)
 
@@ -166,19 +187,19 @@ def test_the_statements_of_the_page_do_not_grow_with_years_or_rows(desk, found, 
 
 
 def test_a_planned_row_is_joined_with_the_initiative_that_it_became_without_a_new_paragraph(
-    desk, found
+    desk, initiative
 ):
     desk.draft(2017, frame="")
     planned = {"new-0-name": "Vägen", "new-0-line": "individual", "new-0-0": "90 000"}
-    desk.fill("/budget/2017/1/andra", planned | {f"individual-{found.id}-0": ""})
+    desk.fill("/budget/2017/1/andra", planned | {f"individual-{initiative.id}-0": ""})
     desk.enter(2017)
     page = desk.client.get("/ekonomi")
-    assert cells(page, "Summa insatser")[5] == "185 000"
+    assert read_row_cells(page, "Summa insatser")[5] == "185 000"
     (link,) = page.tree.xpath("//a[.='Slå ihop raderna']/@href")
 
-    page = desk.send(link.partition("#")[0], {"same_as": f"initiative-{found.id}"})
+    page = desk.send(link.partition("#")[0], {"same_as": f"initiative-{initiative.id}"})
 
-    assert cells(page, "Summa insatser") == [
+    assert read_row_cells(page, "Summa insatser") == [
         "90 000",
         "100 000",
         "5 000",
@@ -187,10 +208,10 @@ def test_a_planned_row_is_joined_with_the_initiative_that_it_became_without_a_ne
         "95 000",
         "−5 000",
     ]
-    row = f"/ekonomi/2017/rader/individual-{found.id}"
+    row = f"/ekonomi/2017/rader/individual-{initiative.id}"
     desk.send(row, desk.sent)
     assert desk.send(row, {"same_as": "Något annat"}).request.path == row
-    assert cells(desk.send(row, {"same_as": ""}), "Summa insatser")[5] == "185 000"
+    assert read_row_cells(desk.send(row, {"same_as": ""}), "Summa insatser")[5] == "185 000"
 
 
 def test_a_row_that_is_joined_with_a_project_in_the_books_is_one_row_everywhere(desk):
@@ -200,7 +221,7 @@ def test_a_row_that_is_joined_with_a_project_in_the_books_is_one_row_everywhere(
         {"new-0-name": "Lotsen", "new-0-line": "individual", "new-0-0": "90 000"},
     )
     desk.enter(2017)
-    book(desk, date(2017, 1, 31))
+    import_books(desk, date(2017, 1, 31))
     (row,) = {
         link.partition("#")[0]
         for link in desk.client.get("/ekonomi").tree.xpath("//tr[th='Lotsen']//a/@href")
@@ -221,58 +242,59 @@ def test_a_row_that_is_joined_with_a_project_in_the_books_is_one_row_everywhere(
     values = build_export(desk.session, "finsam", 2017).parts[2].values
     assert {42_000 * KR, 90_000 * KR} <= {value.fact.value for value in values if value.fact}
     page = desk.send(row, desk.client.get(row).form(row) | {"same_as": ""})
-    assert [cells(page, name)[3] for name in ("Lotsen", booked.name)] == ["–", "42 000"]
+    assert [read_row_cells(page, name)[3] for name in ("Lotsen", booked.name)] == ["–", "42 000"]
 
 
-def test_a_revision_tells_what_it_changes_and_what_is_already_spent(desk, found):
+def test_revision_shows_changes_and_what_is_already_spent(desk, initiative):
     desk.draft(2017, rent="12 000")
     desk.enter(2017)
-    book(desk, date(2017, 6, 30))
+    import_books(desk, date(2017, 6, 30))
 
     page = desk.draft(2017, rent="100")
 
-    assert cells(page, "Lokalhyra") == ["12 000", "100", "−11 900"]
-    told = "Lokalhyra har 100 kr i budgeten, men 5 000 kr är redan bokfört"
-    assert told in " ".join(desk.client.get("/budget/2017/2/beslut").words.split())
+    assert read_row_cells(page, "Lokalhyra") == ["12 000", "100", "−11 900"]
+    warning = "Lokalhyra har 100 kr i budgeten, men 5 000 kr är redan bokfört"
+    assert warning in " ".join(desk.client.get("/budget/2017/2/beslut").words.split())
 
 
 @pytest.mark.parametrize(
     ("ends_on", "opening"),
     [(date(2016, 12, 31), "är 48 000 kr"), (date(2016, 6, 30), "prognosen vara 48 000 kr")],
 )
-def test_a_draft_tells_what_becomes_of_the_equity(desk, ends_on, opening):
-    book(desk, ends_on)
+def test_draft_shows_projected_equity(desk, ends_on, opening):
+    import_books(desk, ends_on)
 
-    told = " ".join(desk.draft(2017, frame="150 000", state="100 000", rent="").words.split())
+    page_text = " ".join(desk.draft(2017, frame="150 000", state="100 000", rent="").words.split())
 
     assert (
-        f"{opening} när 2017 börjar. Med budgeten och planen blir det −2 000 kr efter 2017" in told
+        f"{opening} när 2017 börjar. Med budgeten och planen blir det −2 000 kr efter 2017"
+        in page_text
     )
-    assert "tar det egna kapitalet slut 2017" in told
+    assert "tar det egna kapitalet slut 2017" in page_text
 
 
 @pytest.mark.both_databases
-def test_a_forecast_from_an_older_page_is_told_of_the_one_that_was_saved(desk, found):
-    book(desk, date(2017, 6, 30))
+def test_forecast_from_stale_page_shows_saved_value(desk, initiative):
+    import_books(desk, date(2017, 6, 30))
     address = "/ekonomi/2017/rader/rent/prognos"
     older = desk.client.get("/ekonomi/2017/rader/rent").form(address)
     desk.send(address, older | {"ore": "80 000", "why": "Ny lokal"})
     page = desk.send(address, older | {"ore": "90 000", "why": "Höjd hyra"})
     assert "”Prognos för hela året” har ändrats till ”80 000”" in page.words
-    assert cells(desk.send(address, page.form(address)), "Lokalhyra")[5] == "90 000"
+    assert read_row_cells(desk.send(address, page.form(address)), "Lokalhyra")[5] == "90 000"
 
 
-def test_the_office_gives_a_row_a_forecast_of_its_own_and_takes_it_away(desk, found):
-    book(desk, date(2017, 6, 30))
+def test_the_office_gives_a_row_a_forecast_of_its_own_and_takes_it_away(desk, initiative):
+    import_books(desk, date(2017, 6, 30))
     address, why = "/ekonomi/2017/rader/rent/prognos", "Två halvår"
     assert "lägre än det bokförda" in desk.send(address, {"ore": "4 000", "why": why}).words
     assert "bygger på." in desk.send(address, {"ore": "10 000"}).words
 
     desk.send(address, {"ore": "10 000", "why": why})
 
-    assert cells(desk.send(address, desk.sent), "Lokalhyra")[4:6] == ["5 000", "10 000"]
+    assert read_row_cells(desk.send(address, desk.sent), "Lokalhyra")[4:6] == ["5 000", "10 000"]
     assert len(queries.list_own_forecasts(desk.session, 2017)) == 1
     assert f"bedömning 2017-08-10: {why}" in desk.client.get("/ekonomi/2017/rader/rent").words
     desk.send(address, {})
-    assert cells(desk.send(address, {}), "Lokalhyra")[5] == "5 000"
+    assert read_row_cells(desk.send(address, {}), "Lokalhyra")[5] == "5 000"
     assert desk.send("/ekonomi/2017/rader/kostnader/prognos", {}).status_code == 404

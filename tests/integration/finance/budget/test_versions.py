@@ -18,7 +18,7 @@ from tests.integration.decisions.matters.sitting import Sitting, hold
 WRITE = "/budget/2018/1/andra"
 
 
-def proposed(desk):
+def propose_budget(desk):
     meeting = create_meeting(desk.session, desk.world)
     desk.draft(state="6 000 000")
     page = desk.fill("/budget/2018/1/styrelsen", meeting=meeting.id)
@@ -39,14 +39,16 @@ def decide(desk, meeting, **ruling):
 
 
 def test_rule_frame_is_read_from_the_budget_that_an_attested_paragraph_adopts(desk, clock, sign_in):
-    meeting = proposed(desk)
+    meeting = propose_budget(desk)
     assert desk.client.get(WRITE).status_code == 303
     assert "inte längre ett utkast" in desk.send(WRITE, {"individual-0": "1"}).words
     assert "inte längre ett utkast" in desk.enter().words
     assert desk.frames() == {}
 
     clock.stop("2017-02-24T15:00")
-    board.attested(desk.session, desk.world, board.opened(desk.session, desk.world, meeting))
+    board.close_and_attest(
+        desk.session, desk.world, board.summon_and_open(desk.session, desk.world, meeting)
+    )
 
     plan = desk.plan()
     assert (plan.adopted, plan.decided_on) == (True, date(2017, 2, 24))
@@ -63,25 +65,25 @@ def test_rule_frame_is_read_from_the_budget_that_an_attested_paragraph_adopts(de
 
 
 def test_a_proposal_that_the_board_turns_down_is_a_draft_again(desk):
-    decide(desk, proposed(desk), ruling_verdict="reject")
+    decide(desk, propose_budget(desk), ruling_verdict="reject")
 
     assert (desk.plan().state, desk.frames()) == ("draft", {})
     assert "står på dagordningen" not in desk.client.get("/budget/2018").words
 
 
 def test_a_tabled_proposal_says_so_until_it_is_proposed_again(desk):
-    decide(desk, proposed(desk), ruling_verdict="table")
+    decide(desk, propose_budget(desk), ruling_verdict="table")
     assert desk.plan().state == "proposed"
-    told = desk.client.get("/budget/2018").words
-    assert "§ 5, 2017-02-24, att bordlägga ärendet" in told
-    assert "Förslaget står inte längre" in told
+    page_text = desk.client.get("/budget/2018").words
+    assert "§ 5, 2017-02-24, att bordlägga ärendet" in page_text
+    assert "Förslaget står inte längre" in page_text
     later = create_meeting(desk.session, desk.world, held_on=date(2017, 3, 24))
     again = desk.fill("/budget/2018/1/styrelsen", meeting=later.id).words
     assert ("står på dagordningen för" in again, "beslutade i" in again) == (True, False)
 
 
 def test_a_paragraph_that_was_signed_as_text_waits_for_two_people(desk):
-    meeting = board.opened(desk.session, desk.world, proposed(desk))
+    meeting = board.summon_and_open(desk.session, desk.world, propose_budget(desk))
     case_id, clauses = get_case_id(desk), ["fastställa budgeten med 4 miljoner till insatser"]
     earlier_release.attest_as_text(desk.session, desk.world, meeting, case_id, clauses)
     assert not desk.plan().adopted
@@ -173,7 +175,7 @@ def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(de
         assert desk.client.get(f"/budget/2018/1/budget.{kind}").data.startswith(b"PK")
 
 
-def test_of_two_who_write_the_second_sees_both_amounts(desk):
+def test_concurrent_budget_edits_show_both_amounts(desk):
     desk.draft()
     stale = desk.client.get(WRITE).form()
     desk.fill(WRITE, {"rent-0": "100"}, comment="Ny lokal")
@@ -187,20 +189,20 @@ def test_of_two_who_write_the_second_sees_both_amounts(desk):
 
 
 def test_the_paragraph_that_adopts_the_verksamhetsplan_adopts_the_version_that_it_held(desk):
-    session, who = desk.session, {"actor": desk.actor}
-    assert adopting.hold_open_version(session, year=2018, **who) is None
+    session, actor_kwarg = desk.session, {"actor": desk.actor}
+    assert adopting.hold_open_version(session, year=2018, **actor_kwarg) is None
     desk.draft()
-    held = adopting.hold_open_version(session, year=2018, **who)
+    budget_id = adopting.hold_open_version(session, year=2018, **actor_kwarg)
     assert "Lås upp dokumentet först" in desk.press("las-upp").words
-    adopting.release_held_version(session, budget_id=held, **who)
+    adopting.release_held_version(session, budget_id=budget_id, **actor_kwarg)
     assert desk.plan().state == "draft"
 
-    adopting.hold_open_version(session, year=2018, **who)
-    case = register.open_case(session, heading="Verksamhetsplan", **who)
-    came = decisions.record_paragraph(session, case.id, ["anta planen"], label="§ 9")
+    adopting.hold_open_version(session, year=2018, **actor_kwarg)
+    case = register.open_case(session, heading="Verksamhetsplan", **actor_kwarg)
+    decision = decisions.record_paragraph(session, case.id, ["anta planen"], label="§ 9")
     for _ in range(2):
-        adopting.adopt_with_plan(session, actor=None, budget_id=held, decision=came)
-    adopting.release_held_version(session, budget_id=held, **who)
+        adopting.adopt_with_plan(session, actor=None, budget_id=budget_id, decision=decision)
+    adopting.release_held_version(session, budget_id=budget_id, **actor_kwarg)
 
     assert (desk.plan().words, desk.frames()) == (
         "version 1, fastställd 2017-02-15, § 9",
@@ -208,13 +210,19 @@ def test_the_paragraph_that_adopts_the_verksamhetsplan_adopts_the_version_that_i
     )
 
 
-def test_services_refuse_what_the_forms_let_through_to_nobody(desk):
+def test_services_refuse_unknown_meeting_and_blank_reference(desk):
     desk.draft()
-    own = {"actor": desk.actor, "row": queries.get_version(desk.session, 2018, 1), "version": None}
+    kwargs = {
+        "actor": desk.actor,
+        "row": queries.get_version(desk.session, 2018, 1),
+        "version": None,
+    }
     with pytest.raises(DomainError, match=r"budget\.no_meeting"):
-        adopting.propose_budget(desk.session, meeting_id=99, **own)
+        adopting.propose_budget(desk.session, meeting_id=99, **kwargs)
     with pytest.raises(DomainError, match=r"budget\.no_reference"):
-        adopting.record_external_adoption(desk.session, day=date(2017, 1, 1), reference=" ", **own)
+        adopting.record_external_adoption(
+            desk.session, day=date(2017, 1, 1), reference=" ", **kwargs
+        )
 
 
 def test_the_board_reads_and_only_the_office_writes(desk, new_client, sign_in):

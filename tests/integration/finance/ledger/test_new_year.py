@@ -70,9 +70,9 @@ class NewYear(Story):
         clerk = self.sign_in(self.office, self.world.administrator)
         director = self.sign_in(self.office, self.world.director)
         giro = payments.load_payee(session, initiative).giros[0].split()
-        asked = RequestContent(self.in_ore(kronor), "Löner", *giro, "Gunvor Hedlund")
+        request_values = RequestContent(self.in_ore(kronor), "Löner", *giro, "Gunvor Hedlund")
         row = requesting.save_request(
-            session, actor=owner, initiative=initiative, version=0, content_entered=asked
+            session, actor=owner, initiative=initiative, version=0, content_entered=request_values
         )
         steps = (
             (requesting.submit_request, owner),

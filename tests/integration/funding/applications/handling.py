@@ -8,10 +8,10 @@ DUE = date(2017, 3, 1)
 POINTS = [("target_group", "Antalet män saknas."), ("budget", "Ange kostnaden för lokaler.")]
 
 
-def page_of(application) -> str:
+def application_url(application) -> str:
     return f"/ansokningar/{application.id}"
 
 
-def code(refusal) -> str:
+def error_code(exc_info) -> str:
     """Return the code of the DomainError caught by ``pytest.raises``."""
-    return refusal.value.code
+    return exc_info.value.code

@@ -14,7 +14,7 @@ from app.kernel.core.actor import Role
 from tests.factories.applications import create_application
 from tests.factories.people import create_login, create_person, create_seat
 from tests.integration.funding.applications.handling import DUE, POINTS
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 __all__ = [
     "answer",
@@ -29,12 +29,12 @@ __all__ = [
     "office_actor",
 ]
 
-_made = kept(create_application)
+_create_application = cached_factory(create_application)
 
 
-@kept
-def _asked(session, **given):
-    return completions.request_completion(session, **given)
+@cached_factory
+def _request_completion(session, **kwargs):
+    return completions.request_completion(session, **kwargs)
 
 
 @pytest.fixture
@@ -61,52 +61,54 @@ def applicant_actor(world, fatima):
 def make(db_session, fatima):
     """``make(state)`` creates an application with Fatima as the applicant."""
 
-    def one(state=ApplicationState.SUBMITTED, **values):
-        return _made(db_session, applicant=fatima.person, state=state, **values)
+    def create(state=ApplicationState.SUBMITTED, **values):
+        return _create_application(db_session, applicant=fatima.person, state=state, **values)
 
-    return one
+    return create
 
 
 @pytest.fixture
 def ask(db_session, office_actor):
     """``ask(application)`` asks for completion of two parts."""
 
-    def one(application, **changes):
-        given = {"points": POINTS, "due_on": DUE, **changes}
-        return _asked(db_session, actor=office_actor, application_id=application.id, **given)
+    def request_completion(application, **changes):
+        kwargs = {"points": POINTS, "due_on": DUE, **changes}
+        return _request_completion(
+            db_session, actor=office_actor, application_id=application.id, **kwargs
+        )
 
-    return one
+    return request_completion
 
 
 @pytest.fixture
 def change(db_session):
     """``change(application, key, **values)`` overwrites answers in one form section."""
 
-    def one(application, key="target_group", **values):
+    def change_answers(application, key="target_group", **values):
         row = queries.find_section_row(db_session, application.id, key)
         row.content = {**row.content, **values}
         db_session.flush()
 
-    return one
+    return change_answers
 
 
 @pytest.fixture
 def answer(db_session, applicant_actor):
     """``answer(application)`` sends the completion."""
 
-    def one(application):
+    def send_completion(application):
         return completions.submit_completion(
             db_session, actor=applicant_actor, application_id=application.id
         )
 
-    return one
+    return send_completion
 
 
 @pytest.fixture
 def attach(db_session, applicant_actor):
     """``attach(application, content)`` adds a file, as the applicant does."""
 
-    def one(application, content):
+    def attach_file(application, content):
         stored = files.store(
             db_session,
             actor=applicant_actor,
@@ -117,18 +119,18 @@ def attach(db_session, applicant_actor):
             content=content,
         )
         db_session.flush()
-        made = ApplicationFile(
+        attachment = ApplicationFile(
             application_id=application.id,
             title=content.decode(),
             file_version_id=stored.id,
             added_at=kernel_clock.now(),
             added_by="Fatima Hadad",
         )
-        db_session.add(made)
+        db_session.add(attachment)
         db_session.flush()
-        return made
+        return attachment
 
-    return one
+    return attach_file
 
 
 @pytest.fixture

@@ -17,7 +17,7 @@ from tests.factories.people import create_world
 
 
 @pytest.fixture
-def decided(db_session):
+def decided_application(db_session):
     create_world(db_session)
     return create_application(
         db_session, state=ApplicationState.DECIDED, outcome=ApplicationOutcome.GRANTED_IN_PART
@@ -43,27 +43,27 @@ def decided(db_session):
     ],
 )
 def test_rule_dec_and_part_the_database_refuses_what_goes_around_the_service(
-    db_session, decided, change
+    db_session, decided_application, change
 ):
     with pytest.raises(IntegrityError), db_session.begin_nested():
         db_session.execute(
-            text(f"UPDATE application SET {change} WHERE id = :id"), {"id": decided.id}
+            text(f"UPDATE application SET {change} WHERE id = :id"), {"id": decided_application.id}
         )
 
 
-def test_a_submission_is_never_changed(db_session, decided):
+def test_a_submission_is_never_changed(db_session, decided_application):
     with pytest.raises(DatabaseError, match="append"), db_session.begin_nested():
         db_session.execute(text("UPDATE application_submission SET submitted_by = 'x'"))
 
 
 @pytest.fixture
-def asked(db_session):
+def completion_request(db_session):
     world = create_world(db_session, logins=False)
-    found = create_application(db_session, state=ApplicationState.SUBMITTED)
+    application = create_application(db_session, state=ApplicationState.SUBMITTED)
     return completions.request_completion(
         db_session,
         actor=world.actor(world.administrator, Role.ADMINISTRATOR),
-        application_id=found.id,
+        application_id=application.id,
         points=[("budget", "Ange kostnaden för lokaler.")],
         due_on=clock.today() + timedelta(days=14),
     )
@@ -83,14 +83,15 @@ def asked(db_session):
         "application_id = 4711",
     ],
 )
-def test_the_database_keeps_a_request_for_completion_in_order(db_session, asked, change):
+def test_database_refuses_inconsistent_completion_request(db_session, completion_request, change):
     with pytest.raises(IntegrityError), db_session.begin_nested():
         db_session.execute(
-            text(f"UPDATE completion_request SET {change} WHERE id = :id"), {"id": asked.id}
+            text(f"UPDATE completion_request SET {change} WHERE id = :id"),
+            {"id": completion_request.id},
         )
 
 
-def test_the_database_keeps_one_request_open_at_a_time(db_session, asked):
+def test_the_database_keeps_one_request_open_at_a_time(db_session, completion_request):
     with pytest.raises(IntegrityError), db_session.begin_nested():
         db_session.execute(
             text(
@@ -103,6 +104,6 @@ def test_the_database_keeps_one_request_open_at_a_time(db_session, asked):
 
 
 @pytest.mark.parametrize("change", ["text = ''", "position = NULL", "request_id = 4711"])
-def test_the_database_keeps_the_points_of_a_request(db_session, asked, change):
+def test_database_refuses_invalid_completion_point(db_session, completion_request, change):
     with pytest.raises(IntegrityError), db_session.begin_nested():
         db_session.execute(text(f"UPDATE completion_point SET {change}"))

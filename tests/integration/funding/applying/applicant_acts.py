@@ -27,7 +27,7 @@ def open_call(session, **values):
     return call
 
 
-def add_part(session, application, person, part):
+def add_collaborator(session, application, person, part):
     session.add(
         Collaborator(
             application_id=application.id,
@@ -41,7 +41,7 @@ def add_part(session, application, person, part):
 
 
 def ask_for_completion(session, application):
-    asked = CompletionRequest(
+    request = CompletionRequest(
         application_id=application.id,
         number=1,
         due_on=date(2017, 3, 1),
@@ -50,6 +50,6 @@ def ask_for_completion(session, application):
         before_number=1,
         points=[CompletionPoint(position=1, key="budget", text="Fördela på år.")],
     )
-    session.add(asked)
+    session.add(request)
     session.flush()
-    return asked
+    return request

@@ -24,16 +24,16 @@ def writer(db_session, client, sign_in):
 
 @pytest.fixture
 def draft(db_session, writer):
-    made = drafts.create_draft(db_session, actor=writer)
+    application = drafts.create_draft(db_session, actor=writer)
     db_session.flush()
-    return made
+    return application
 
 
-def page(draft, key):
+def section_url(draft, key):
     return f"/ansokningar/{draft.id}/del/{key}"
 
 
-def join(session, application, person_id, part):
+def add_collaborator(session, application, person_id, part):
     session.add(
         Collaborator(
             application_id=application.id,
@@ -47,21 +47,21 @@ def join(session, application, person_id, part):
 
 
 def test_remarks_are_written_and_settled_on_a_part(client, draft):
-    address = f"{page(draft, 'need')}/kommentar"
-    assert client.post(address, data={"text": ""}).status_code == 422
-    refused = client.post(address, data={"text": "Anna 811228-9874"})
+    url = f"{section_url(draft, 'need')}/kommentar"
+    assert client.post(url, data={"text": ""}).status_code == 422
+    refused = client.post(url, data={"text": "Anna 811228-9874"})
     assert refused.value("text") == "Anna 811228-9874"
-    client.post(address, data={"text": "Räcker det?"})
-    shown = client.get(page(draft, "need"))
-    assert "Räcker det?" in shown.words
-    assert "1 kommentar" in shown.words
+    client.post(url, data={"text": "Räcker det?"})
+    response = client.get(section_url(draft, "need"))
+    assert "Räcker det?" in response.words
+    assert "1 kommentar" in response.words
 
     settle = f"/ansokningar/{draft.id}/kommentar/1/klar"
-    assert client.post(settle).location.endswith(page(draft, "need"))
-    assert "Klara kommentarer" in client.get(page(draft, "need")).words
-    client.post(f"{page(draft, 'files')}/kommentar", data={"text": "a"})
-    client.post(f"{page(draft, 'files')}/kommentar", data={"text": "Vilket intyg?"})
-    assert "2 kommentarer" in client.get(page(draft, "need")).words
+    assert client.post(settle).location.endswith(section_url(draft, "need"))
+    assert "Klara kommentarer" in client.get(section_url(draft, "need")).words
+    client.post(f"{section_url(draft, 'files')}/kommentar", data={"text": "a"})
+    client.post(f"{section_url(draft, 'files')}/kommentar", data={"text": "Vilket intyg?"})
+    assert "2 kommentarer" in client.get(section_url(draft, "need")).words
     assert client.post(f"/ansokningar/{draft.id}/kommentar/2/klar").location.endswith("bilagor")
 
 
@@ -74,18 +74,18 @@ def upload(client, draft, *names, title=""):
     )
 
 
-def test_attachments_are_added_read_and_taken_off(client, draft):
-    address = f"/ansokningar/{draft.id}/bilagor"
-    assert "Inga bilagor ännu." in client.get(address).words
+def test_attachments_are_added_downloaded_and_removed(client, draft):
+    url = f"/ansokningar/{draft.id}/bilagor"
+    assert "Inga bilagor ännu." in client.get(url).words
     assert upload(client, draft, "avsikt.pdf", title="Avsiktsförklaring").status_code == 303
     assert upload(client, draft, "a.pdf", "b.pdf").status_code == 303
-    assert "Avsiktsförklaring" in client.get(address).words
-    assert "3 bilagor" in client.get(address).words
+    assert "Avsiktsförklaring" in client.get(url).words
+    assert "3 bilagor" in client.get(url).words
 
-    assert client.get(f"{address}/1").data == PDF
-    assert "följer inte längre" in client.get(f"{address}/1/ta-bort").words
-    assert client.post(f"{address}/1/ta-bort").status_code == 303
-    assert client.get(f"{address}/1").status_code == 404
+    assert client.get(f"{url}/1").data == PDF
+    assert "följer inte längre" in client.get(f"{url}/1/ta-bort").words
+    assert client.post(f"{url}/1/ta-bort").status_code == 303
+    assert client.get(f"{url}/1").status_code == 404
 
 
 def test_one_bad_file_keeps_all_of_them_out(client, draft):
@@ -110,22 +110,22 @@ def test_every_file_that_is_refused_is_named(client, draft):
     assert "halv.pdf går inte att öppna: slutet av den saknas" in answer.words
 
 
-def test_a_title_of_several_files_stands_before_their_names(client, draft):
+def test_title_of_several_files_prefixes_their_names(client, draft):
     upload(client, draft, "norsjo_kommun.pdf", "regionen.pdf", title="Avsiktsförklaring")
 
-    shown = client.get(f"/ansokningar/{draft.id}/bilagor").words
-    assert "Avsiktsförklaring, norsjo kommun" in shown
-    assert "Avsiktsförklaring, regionen" in shown
+    page_text = client.get(f"/ansokningar/{draft.id}/bilagor").words
+    assert "Avsiktsförklaring, norsjo kommun" in page_text
+    assert "Avsiktsförklaring, regionen" in page_text
 
 
-def test_attachments_of_what_has_been_sent_stay(client, db_session, writer, draft):
+def test_attachments_of_submitted_application_cannot_be_changed(client, db_session, writer, draft):
     upload(client, draft, "a.pdf")
     sent = create_application(db_session, state=ApplicationState.SUBMITTED, actor=writer)
-    join(db_session, sent, writer.person_id, WriterPart.SUBMIT)
+    add_collaborator(db_session, sent, writer.person_id, WriterPart.SUBMIT)
 
-    address = f"/ansokningar/{sent.id}/bilagor"
-    assert "Lägg till bilagor" not in client.get(address).words
-    assert client.get(f"{address}/1/ta-bort").status_code == 404
+    url = f"/ansokningar/{sent.id}/bilagor"
+    assert "Lägg till bilagor" not in client.get(url).words
+    assert client.get(f"{url}/1/ta-bort").status_code == 404
     assert upload(client, sent, "b.pdf").status_code == 422
 
 

@@ -33,7 +33,7 @@ def draft(db_session, fatima):
     return drafts.create_draft(db_session, actor=fatima)
 
 
-def add(session, actor, application, filename="intyg_2016.pdf", content=PDF, title=""):
+def add_attachment(session, actor, application, filename="intyg_2016.pdf", content=PDF, title=""):
     return drafts.add_file(
         session,
         actor=actor,
@@ -44,7 +44,7 @@ def add(session, actor, application, filename="intyg_2016.pdf", content=PDF, tit
     )
 
 
-def with_macros():
+def build_docx_with_macros():
     stream = io.BytesIO()
     with zipfile.ZipFile(stream, "w") as packed:
         packed.writestr(
@@ -59,11 +59,11 @@ def with_macros():
 
 
 def test_a_file_becomes_an_attachment_with_its_name_or_a_title(db_session, fatima, draft):
-    add(db_session, fatima, draft)
-    titled = add(db_session, fatima, draft, title="Styrelsens intyg")
+    add_attachment(db_session, fatima, draft)
+    titled = add_attachment(db_session, fatima, draft, title="Styrelsens intyg")
     db_session.flush()
 
-    assert [one.title for one in list_attachments(db_session, draft.id)] == [
+    assert [attachment.title for attachment in list_attachments(db_session, draft.id)] == [
         "intyg 2016",
         "Styrelsens intyg",
     ]
@@ -76,8 +76,8 @@ def test_a_file_becomes_an_attachment_with_its_name_or_a_title(db_session, fatim
     ("filename", "content", "code"),
     [
         ("program.exe", b"MZ", "documents.kind_not_allowed"),
-        ("brev.docx", with_macros(), "documents.macros"),
-        ("brev.docm", with_macros(), "documents.macros"),
+        ("brev.docx", build_docx_with_macros(), "documents.macros"),
+        ("brev.docm", build_docx_with_macros(), "documents.macros"),
         ("bild.pdf", b"\x89PNG\r\n\x1a\n", "documents.not_what_it_says"),
     ],
 )
@@ -85,89 +85,90 @@ def test_a_file_of_the_wrong_kind_or_with_macros_is_refused(
     db_session, fatima, draft, filename, content, code
 ):
     with pytest.raises(DomainError) as refused:
-        add(db_session, fatima, draft, filename, content)
+        add_attachment(db_session, fatima, draft, filename, content)
 
     assert (refused.value.code, refused.value.field) == (code, "file")
     assert list_attachments(db_session, draft.id) == []
 
 
-def test_there_is_a_last_attachment(db_session, fatima, draft):
+def test_number_of_attachments_is_limited(db_session, fatima, draft):
     for number in range(MAX_FILES):
-        add(db_session, fatima, draft, title=f"Bilaga {number}")
+        add_attachment(db_session, fatima, draft, title=f"Bilaga {number}")
 
     with pytest.raises(DomainError) as refused:
-        add(db_session, fatima, draft)
+        add_attachment(db_session, fatima, draft)
     assert refused.value.code == "application.too_many_files"
 
 
-def test_a_file_that_is_taken_off_keeps_its_row(db_session, fatima, draft):
-    made = add(db_session, fatima, draft)
+def test_removed_attachment_keeps_its_row(db_session, fatima, draft):
+    attachment = add_attachment(db_session, fatima, draft)
     db_session.flush()
 
-    drafts.remove_file(db_session, actor=fatima, application_id=draft.id, file_id=made.id)
+    drafts.remove_file(db_session, actor=fatima, application_id=draft.id, file_id=attachment.id)
 
     assert list_attachments(db_session, draft.id) == []
-    assert db_session.get(ApplicationFile, made.id).removed_at is not None
+    assert db_session.get(ApplicationFile, attachment.id).removed_at is not None
     with pytest.raises(NotFound):
-        drafts.remove_file(db_session, actor=fatima, application_id=draft.id, file_id=made.id)
+        drafts.remove_file(db_session, actor=fatima, application_id=draft.id, file_id=attachment.id)
 
 
 def test_a_file_of_another_application_does_not_exist(db_session, fatima, draft):
     other = drafts.create_draft(db_session, actor=fatima)
-    made = add(db_session, fatima, other)
+    attachment = add_attachment(db_session, fatima, other)
     db_session.flush()
 
     with pytest.raises(NotFound):
-        queries.get_attachment(db_session, draft.id, made.id)
+        queries.get_attachment(db_session, draft.id, attachment.id)
 
 
 def test_attachments_are_closed_once_the_application_is_sent(db_session, fatima):
     sent = create_application(db_session, state=ApplicationState.SUBMITTED, actor=fatima)
 
     with pytest.raises(DomainError) as refused:
-        add(db_session, fatima, sent)
+        add_attachment(db_session, fatima, sent)
     assert refused.value.code == "application.not_writable"
 
 
-def comment(session, actor, application, text="Räcker det?", key="need"):
+def add_comment(session, actor, application, text="Räcker det?", key="need"):
     return collaborators.add_comment(
         session, actor=actor, application_id=application.id, key=key, text=text
     )
 
 
-def test_a_remark_waits_on_its_part_until_it_is_settled(db_session, fatima, draft):
-    made = comment(db_session, fatima, draft)
-    comment(db_session, fatima, draft, key="files", text="Vilket intyg?")
+def test_comment_is_counted_on_its_section_until_settled(db_session, fatima, draft):
+    need_comment = add_comment(db_session, fatima, draft)
+    add_comment(db_session, fatima, draft, key="files", text="Vilket intyg?")
     db_session.flush()
 
-    assert [one.text for one in queries.list_comments(db_session, draft.id, "need")] == [
-        "Räcker det?"
-    ]
+    assert [
+        listed_comment.text
+        for listed_comment in queries.list_comments(db_session, draft.id, "need")
+    ] == ["Räcker det?"]
     assert queries.count_unsettled_comments(db_session, draft.id) == {"files": 1, "need": 1}
 
     for _ in range(2):
         collaborators.settle_comment(
-            db_session, actor=fatima, application_id=draft.id, comment_id=made.id
+            db_session, actor=fatima, application_id=draft.id, comment_id=need_comment.id
         )
     assert queries.count_unsettled_comments(db_session, draft.id) == {"files": 1}
-    sentences = [one.sentence for one in audit_log.list_entries(db_session, draft)]
+    sentences = [entry.sentence for entry in audit_log.list_entries(db_session, draft)]
     assert sentences.count("markerade en kommentar från Fatima Hadad som klar") == 1
 
 
 @pytest.mark.parametrize("text", ["", "  ", "Anna 811228-9874"])
-def test_rule_f6_a_remark_says_something_and_nobodys_personnummer(db_session, fatima, draft, text):
+def test_rule_f6_comment_must_have_text_and_no_personnummer(db_session, fatima, draft, text):
     with pytest.raises(DomainError) as refused:
-        comment(db_session, fatima, draft, text=text)
+        add_comment(db_session, fatima, draft, text=text)
     assert refused.value.field == "text"
 
 
-def test_a_remark_on_nothing_is_refused(db_session, fatima, draft):
+def test_comment_on_unknown_section_or_other_application_is_not_found(db_session, fatima, draft):
     with pytest.raises(NotFound):
-        comment(db_session, fatima, draft, key="poetry")
+        add_comment(db_session, fatima, draft, key="poetry")
     other = drafts.create_draft(db_session, actor=fatima)
-    made = comment(db_session, fatima, other)
+    other_comment = add_comment(db_session, fatima, other)
     db_session.flush()
     with pytest.raises(NotFound):
         collaborators.settle_comment(
-            db_session, actor=fatima, application_id=draft.id, comment_id=made.id
+            db_session, actor=fatima, application_id=draft.id, comment_id=other_comment.id
         )

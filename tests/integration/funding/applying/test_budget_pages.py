@@ -16,32 +16,32 @@ BUDGET = VAGEN_VIDARE["budget"]
 
 @pytest.fixture
 def draft(db_session, client, sign_in):
-    made = drafts.create_draft(db_session, actor=sign_in(client, Role.APPLICANT))
+    application = drafts.create_draft(db_session, actor=sign_in(client, Role.APPLICANT))
     db_session.flush()
-    return made
+    return application
 
 
 @pytest.fixture
-def address(draft):
+def budget_url(draft):
     return f"/ansokningar/{draft.id}/del/budget"
 
 
 @pytest.fixture
-def post(client, address):
+def post(client, budget_url):
     def send(**changes):
-        typed = {**client.get(address).form(address), **changes}
-        return client.post(address, data=typed)
+        form_values = {**client.get(budget_url).form(budget_url), **changes}
+        return client.post(budget_url, data=form_values)
 
     return send
 
 
-def kept(session, draft):
+def find_saved_budget(session, draft):
     row = queries.find_section_row(session, draft.id, "budget")
     return row.content if row else None
 
 
-def sum_of(answer, name):
-    outputs = [one for one in answer.tree.iter("output") if one.get("data-sum") == name]
+def read_displayed_sum(response, name):
+    outputs = [output for output in response.tree.iter("output") if output.get("data-sum") == name]
     return outputs[0].text.replace("\u00a0", " ")
 
 
@@ -66,7 +66,7 @@ def _actor(session, draft):
     return Actor(user_id=1, person_id=person.id, name=person.name)
 
 
-def test_the_server_counts_when_the_budget_is_saved(client, db_session, draft, address, post):
+def test_server_computes_sums_when_budget_is_saved(client, db_session, draft, budget_url, post):
     post(
         **{
             "periods-0": "2027",
@@ -80,15 +80,15 @@ def test_the_server_counts_when_the_budget_is_saved(client, db_session, draft, a
             "financing-0-ore": "200",
         }
     )
-    answer = client.get(address)
+    response = client.get(budget_url)
 
-    assert sum_of(answer, "costs") == "1 250,50 kr"
-    assert sum_of(answer, "column-0") == "1 250,50 kr"
-    assert sum_of(answer, "row") == "1 250,50 kr"
-    assert sum_of(answer, "financing") == "1 200 kr"
-    assert "Finansieringen är 50,50 kr mindre än kostnaderna." in answer.words
-    assert answer.value("costs-0-financier") == "Förbundet"
-    assert kept(db_session, draft)["costs"][0]["financier"] == "association"
+    assert read_displayed_sum(response, "costs") == "1 250,50 kr"
+    assert read_displayed_sum(response, "column-0") == "1 250,50 kr"
+    assert read_displayed_sum(response, "row") == "1 250,50 kr"
+    assert read_displayed_sum(response, "financing") == "1 200 kr"
+    assert "Finansieringen är 50,50 kr mindre än kostnaderna." in response.words
+    assert response.value("costs-0-financier") == "Förbundet"
+    assert find_saved_budget(db_session, draft)["costs"][0]["financier"] == "association"
     assert draft.applied_ore == 100_000
 
 
@@ -99,14 +99,14 @@ def test_sums_are_shown_of_what_is_typed_though_it_cannot_be_saved_yet(post):
     )
 
     assert answer.status_code == 422
-    assert sum_of(answer, "costs") == "500 kr"
+    assert read_displayed_sum(answer, "costs") == "500 kr"
     assert answer.value("applied-0-ore") == "100,123"
     assert "Söks av förbundet, rad 1: Skriv året med fyra siffror" in answer.words
     assert "Menas 100 123 kr?" in answer.words
 
 
 @pytest.mark.parametrize(
-    ("typed", "sentence"),
+    ("bad_values", "error"),
     [
         ({"costs-0-amounts-0": "-5"}, "Beloppet kan inte vara mindre än noll."),
         ({"costs-0-amounts-0": "tolv"}, "Skriv beloppet i kronor"),
@@ -116,20 +116,20 @@ def test_sums_are_shown_of_what_is_typed_though_it_cannot_be_saved_yet(post):
         ({"financing-0-ore": "5"}, "Skriv vem som betalar."),
     ],
 )
-def test_a_bad_value_is_refused_in_the_very_cell(db_session, draft, post, typed, sentence):
-    good = {
+def test_invalid_value_is_refused_at_its_cell(db_session, draft, post, bad_values, error):
+    valid_values = {
         "periods-0": "2027",
         "costs-0-category": "staff",
         "costs-0-text": "Lön",
         "costs-0-amounts-0": "5",
     }
-    answer = post(**{**good, **typed})
+    response = post(**{**valid_values, **bad_values})
 
-    assert answer.status_code == 422
-    assert answer.words.count(sentence) == 2
-    (name, value) = next(iter(typed.items()))
-    assert answer.value(name) == (value or None if "category" in name else value)
-    assert kept(db_session, draft) is None
+    assert response.status_code == 422
+    assert response.words.count(error) == 2
+    (name, value) = next(iter(bad_values.items()))
+    assert response.value(name) == (value or None if "category" in name else value)
+    assert find_saved_budget(db_session, draft) is None
 
 
 def test_too_many_rows_are_refused_and_all_are_still_there(db_session, draft, post):
@@ -141,11 +141,11 @@ def test_too_many_rows_are_refused_and_all_are_still_there(db_session, draft, po
     assert answer.status_code == 422
     assert "Det finns 41 rader" in answer.words
     assert answer.value("costs-40-text") == "Kostnad 41"
-    assert kept(db_session, draft) is None
+    assert find_saved_budget(db_session, draft) is None
 
 
 @pytest.fixture
-def filled(db_session, draft):
+def saved_budget(db_session, draft):
     drafts.save_section(
         db_session,
         actor=_actor(db_session, draft),
@@ -156,7 +156,7 @@ def filled(db_session, draft):
     )
 
 
-def test_a_period_is_added_as_a_column_of_every_row(filled, post):
+def test_a_period_is_added_as_a_column_of_every_row(saved_budget, post):
     answer = post(do="periods:add")
 
     assert answer.value("periods-2") == ""
@@ -164,39 +164,41 @@ def test_a_period_is_added_as_a_column_of_every_row(filled, post):
     assert answer.value("costs-5-amounts-1").replace("\u00a0", " ") == "2 665 724"
 
 
-def test_a_period_is_taken_away_with_its_amounts(client, db_session, draft, filled, address, post):
-    answer = post(do="periods:remove:0")
+def test_period_is_removed_with_its_amounts(
+    client, db_session, draft, saved_budget, budget_url, post
+):
+    response = post(do="periods:remove:0")
 
-    assert answer.value("periods-0") == "Genomförande"
-    assert answer.value("periods-1") is None
-    assert answer.value("costs-0-amounts-0").replace("\u00a0", " ") == "6 684 580"
+    assert response.value("periods-0") == "Genomförande"
+    assert response.value("periods-1") is None
+    assert response.value("costs-0-amounts-0").replace("\u00a0", " ") == "6 684 580"
 
-    client.post(address, data={**answer.form(address), "do": "save"})
-    content = kept(db_session, draft)
+    client.post(budget_url, data={**response.form(budget_url), "do": "save"})
+    content = find_saved_budget(db_session, draft)
     assert content["periods"] == ["Genomförande"]
     assert all(set(row["amounts"]) == {"Genomförande"} for row in content["costs"])
 
 
 @pytest.mark.parametrize("act", ["periods:remove:9", "periods:remove:x"])
-def test_a_period_that_is_not_there_is_not_taken_away(db_session, draft, filled, post, act):
+def test_removing_unknown_period_changes_nothing(db_session, draft, saved_budget, post, act):
     assert post(do=act).status_code == 303
-    assert kept(db_session, draft) == BUDGET
+    assert find_saved_budget(db_session, draft) == BUDGET
 
 
-def test_rows_of_every_table_are_added_and_taken_away(filled, post):
+def test_rows_of_every_table_are_added_and_removed(saved_budget, post):
     assert post(do="costs:add").value("costs-6-text") == ""
     assert post(do="financing:add").value("financing-3-financier") == ""
     assert post(do="applied:remove:0").value("applied-0-year") == "2018"
     emptied = post(do="costs:remove:0")
     assert emptied.value("costs-0-text") == "Externa tjänster"
-    assert sum_of(emptied, "costs") == "7 063 638 kr"
+    assert read_displayed_sum(emptied, "costs") == "7 063 638 kr"
 
 
-def test_a_budget_without_rows_still_has_its_periods(client, address, post):
+def test_a_budget_without_rows_still_has_its_periods(client, budget_url, post):
     answer = post(do="costs:remove:0")
 
-    assert sum_of(answer, "column-0") == "0 kr"
-    assert client.post(address, data=answer.form(address)).status_code == 303
+    assert read_displayed_sum(answer, "column-0") == "0 kr"
+    assert client.post(budget_url, data=answer.form(budget_url)).status_code == 303
 
 
 def test_an_amount_without_a_column_gets_one(post):
@@ -206,8 +208,8 @@ def test_an_amount_without_a_column_gets_one(post):
     assert "Skriv vad perioden heter" in answer.words
 
 
-def test_autosave_leaves_the_whole_budget_while_a_row_is_wrong(client, db_session, draft, address):
-    typed = client.get(address).form(address) | {
+def test_autosave_skips_whole_budget_while_a_row_is_invalid(client, db_session, draft, budget_url):
+    form_values = client.get(budget_url).form(budget_url) | {
         "costs-0-text": "Lokal",  # of no kind
         "costs-0-amounts-0": "mycket",
         "financing-0-financier": "Region Norr",
@@ -215,12 +217,12 @@ def test_autosave_leaves_the_whole_budget_while_a_row_is_wrong(client, db_sessio
         "financing-0-ore": "60 000",
     }
 
-    answer = client.post(address, data=typed, headers={"Accept": "application/json"})
+    response = client.post(budget_url, data=form_values, headers={"Accept": "application/json"})
 
-    wrong = [one["name"] for one in answer.json["wrong"]]
-    assert wrong == ["costs-0-category", "costs-0-amounts-0", ""]
-    assert kept(db_session, draft)["financing"] == []
-    assert kept(db_session, draft)["costs"] == []
+    invalid_fields = [error["name"] for error in response.json["wrong"]]
+    assert invalid_fields == ["costs-0-category", "costs-0-amounts-0", ""]
+    assert find_saved_budget(db_session, draft)["financing"] == []
+    assert find_saved_budget(db_session, draft)["costs"] == []
 
 
 def cost_row(index, text, kronor):
@@ -229,21 +231,24 @@ def cost_row(index, text, kronor):
 
 
 def kronor_by_cost(session, draft):
-    return {row["text"]: row["amounts"]["2027"] // 100 for row in kept(session, draft)["costs"]}
+    return {
+        row["text"]: row["amounts"]["2027"] // 100
+        for row in find_saved_budget(session, draft)["costs"]
+    }
 
 
 @pytest.fixture
-def older_page(client, address, post):
+def older_page(client, budget_url, post):
     """A page with three costs, opened before a colleague raised the last one."""
     rows = cost_row(0, "Coach", "100") | cost_row(1, "Lokal", "20") | cost_row(2, "Resor", "5")
     post(**rows, **{"periods-0": "2027"})
-    form = client.get(address).form(address)
+    form = client.get(budget_url).form(budget_url)
     post(**cost_row(2, "Resor", "9"))
     return form
 
 
 @pytest.mark.parametrize(
-    ("change", "mine"),
+    ("change", "own_budget"),
     [
         (cost_row(0, "Coach", "90"), {"Coach": 90, "Lokal": 20, "Resor": 5}),
         (cost_row(3, "Tolk", "8"), {"Coach": 100, "Lokal": 20, "Resor": 5, "Tolk": 8}),
@@ -254,28 +259,28 @@ def older_page(client, address, post):
     ],
 )
 def test_the_second_writer_chooses_between_two_whole_budgets(
-    client, db_session, draft, address, older_page, change, mine
+    client, db_session, draft, budget_url, older_page, change, own_budget
 ):
-    theirs = {"Coach": 100, "Lokal": 20, "Resor": 9}
+    other_budget = {"Coach": 100, "Lokal": 20, "Resor": 9}
 
-    conflict = client.post(address, data=older_page | change)
+    conflict = client.post(budget_url, data=older_page | change)
 
-    shown = [
+    displayed_budgets = [
         {text: int(kronor) for text, kronor in re.findall(r", (\w+), .*2027: (\d+)", side.text)}
         for side in conflict.tree.findall(".//div[@class='side-text']")
     ]
-    assert shown == [mine, theirs]
-    assert kronor_by_cost(db_session, draft) == theirs
-    client.post(address, data=conflict.form())
-    assert kronor_by_cost(db_session, draft) == mine
+    assert displayed_budgets == [own_budget, other_budget]
+    assert kronor_by_cost(db_session, draft) == other_budget
+    client.post(budget_url, data=conflict.form())
+    assert kronor_by_cost(db_session, draft) == own_budget
 
 
 def test_autosave_of_a_wrong_row_does_not_count_the_others_budget_as_seen(
-    client, address, older_page
+    client, budget_url, older_page
 ):
     typed = older_page | cost_row(0, "Coach", "mycket")
-    saved = client.post(address, data=typed, headers={"Accept": "application/json"}).json
+    saved = client.post(budget_url, data=typed, headers={"Accept": "application/json"}).json
 
     typed |= cost_row(0, "Coach", "90") | saved["hidden"] | {"version": saved["version"]}
 
-    assert client.post(address, data=typed).status_code == 409
+    assert client.post(budget_url, data=typed).status_code == 409

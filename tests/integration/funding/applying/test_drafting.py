@@ -57,7 +57,7 @@ def draft(db_session, fatima):
     return drafts.create_draft(db_session, actor=fatima)
 
 
-def save(session, actor, application, key, content, version=0, seen=None):
+def save_section(session, actor, application, key, content, version=0, seen_fingerprints=None):
     return drafts.save_section(
         session,
         actor=actor,
@@ -65,34 +65,34 @@ def save(session, actor, application, key, content, version=0, seen=None):
         key=key,
         version=version,
         content=content,
-        seen=seen,
+        seen=seen_fingerprints,
     )
 
 
-def test_who_begins_a_draft_may_write_and_submit_it(db_session, fatima, draft):
-    (one,) = queries.list_collaborators(db_session, draft.id)
+def test_draft_creator_may_write_and_submit(db_session, fatima, draft):
+    (collaborator,) = queries.list_collaborators(db_session, draft.id)
 
-    assert (one.person_id, one.part) == (fatima.person_id, WriterPart.SUBMIT)
+    assert (collaborator.person_id, collaborator.part) == (fatima.person_id, WriterPart.SUBMIT)
     assert (draft.state, draft.kind) == (ApplicationState.DRAFT, ApplicationKind.NEW)
     assert audit_log.list_entries(db_session, draft)[0].sentence == "började skriva en ansökan"
 
 
-def test_on_paper_nobody_on_the_applicants_side_writes(db_session, fatima):
-    made = drafts.create_draft(db_session, actor=fatima, on_paper=True)
+def test_paper_draft_has_no_collaborators(db_session, fatima):
+    application = drafts.create_draft(db_session, actor=fatima, on_paper=True)
 
-    assert made.on_paper
-    assert queries.list_collaborators(db_session, made.id) == []
+    assert application.on_paper
+    assert queries.list_collaborators(db_session, application.id) == []
 
 
 def test_the_office_can_begin_a_draft_for_somebody_else(db_session, fatima, arvid):
-    made = drafts.create_draft(db_session, actor=fatima, collaborator_id=arvid.person_id)
+    application = drafts.create_draft(db_session, actor=fatima, collaborator_id=arvid.person_id)
 
-    assert list(queries.load_access(db_session, made).parts) == [arvid.person_id]
+    assert list(queries.load_access(db_session, application).parts) == [arvid.person_id]
 
 
-def test_the_whole_of_vagen_vidare_is_kept_and_its_head_written(db_session, fatima, draft):
+def test_saving_all_sections_stores_answers_and_summary_columns(db_session, fatima, draft):
     for key, content in VAGEN_VIDARE.items():
-        save(db_session, fatima, draft, key, content)
+        save_section(db_session, fatima, draft, key, content)
     db_session.flush()
 
     assert queries.get_answers(db_session, draft.id) == VAGEN_VIDARE
@@ -102,19 +102,19 @@ def test_the_whole_of_vagen_vidare_is_kept_and_its_head_written(db_session, fati
     assert (str(draft.starts_on), str(draft.ends_on)) == ("2017-04-03", "2020-03-31")
     assert draft.applied_ore == 60_000_000
     years = db_session.scalars(select(AppliedYear).order_by(AppliedYear.year)).all()
-    assert [(one.year, one.ore) for one in years] == [
+    assert [(applied_year.year, applied_year.ore) for applied_year in years] == [
         (year, 15_000_000) for year in (2017, 2018, 2019, 2020)
     ]
     places = db_session.scalars(select(ApplicationPlace.municipality)).all()
     assert set(places) == {"Skellefteå", "Norsjö"}
 
 
-def test_the_head_follows_when_answers_are_taken_away(db_session, fatima, draft):
-    first = save(db_session, fatima, draft, "initiative", VAGEN_VIDARE["initiative"])
-    save(db_session, fatima, draft, "budget", VAGEN_VIDARE["budget"])
-    save(db_session, fatima, draft, "initiative", {}, version=first.version_id)
+def test_summary_columns_are_cleared_when_answers_are_removed(db_session, fatima, draft):
+    first = save_section(db_session, fatima, draft, "initiative", VAGEN_VIDARE["initiative"])
+    save_section(db_session, fatima, draft, "budget", VAGEN_VIDARE["budget"])
+    save_section(db_session, fatima, draft, "initiative", {}, version=first.version_id)
     row = queries.find_section_row(db_session, draft.id, "budget")
-    save(db_session, fatima, draft, "budget", {"applied": {"2018": 500}}, row.version_id)
+    save_section(db_session, fatima, draft, "budget", {"applied": {"2018": 500}}, row.version_id)
 
     assert (draft.name, draft.direction, draft.starts_on) == ("", None, None)
     assert draft.kind is ApplicationKind.ESF
@@ -125,7 +125,9 @@ def test_the_head_follows_when_answers_are_taken_away(db_session, fatima, draft)
 
 def test_bad_answers_are_refused_whole(db_session, fatima, draft):
     with pytest.raises(AnswersRefused) as refused:
-        save(db_session, fatima, draft, "organisation", {"name": "Medlefors", "bankgiro": "1"})
+        save_section(
+            db_session, fatima, draft, "organisation", {"name": "Medlefors", "bankgiro": "1"}
+        )
 
     assert [fault.path for fault in refused.value.faults] == [("bankgiro",)]
     assert queries.find_section_row(db_session, draft.id, "organisation") is None
@@ -133,45 +135,51 @@ def test_bad_answers_are_refused_whole(db_session, fatima, draft):
 
 def test_rule_f4_a_personnummer_is_refused_by_the_service(db_session, fatima, draft):
     with pytest.raises(AnswersRefused):
-        save(db_session, fatima, draft, "need", {"need": "Anna 811228-9874"})
+        save_section(db_session, fatima, draft, "need", {"need": "Anna 811228-9874"})
 
 
 def test_an_unknown_page_does_not_exist(db_session, fatima, draft):
     with pytest.raises(NotFound):
-        save(db_session, fatima, draft, "poetry", {})
+        save_section(db_session, fatima, draft, "poetry", {})
 
 
 def test_saving_the_same_again_changes_nothing(db_session, fatima, draft):
-    row = save(db_session, fatima, draft, "need", {"need": "Stöd"})
+    row = save_section(db_session, fatima, draft, "need", {"need": "Stöd"})
     version = row.version_id
 
-    assert save(db_session, fatima, draft, "need", {"need": "Stöd"}, 0).version_id == version
+    assert (
+        save_section(db_session, fatima, draft, "need", {"need": "Stöd"}, 0).version_id == version
+    )
 
 
-def sentences(session, draft):
-    return [one.sentence for one in audit_log.list_entries(session, draft)]
+def list_log_messages(session, draft):
+    return [entry.sentence for entry in audit_log.list_entries(session, draft)]
 
 
 def test_the_log_has_one_row_for_each_person_and_sitting(db_session, fatima, arvid, draft, clock):
-    row = save(db_session, fatima, draft, "need", {"need": "a"})
-    save(db_session, fatima, draft, "need", {"need": "ab"}, row.version_id)
-    assert sentences(db_session, draft).count("skrev i delen Behov och analys") == 1
+    row = save_section(db_session, fatima, draft, "need", {"need": "a"})
+    save_section(db_session, fatima, draft, "need", {"need": "ab"}, row.version_id)
+    assert list_log_messages(db_session, draft).count("skrev i delen Behov och analys") == 1
 
-    save(db_session, arvid, draft, "need", {"need": "abc"}, row.version_id)
-    assert sentences(db_session, draft).count("skrev i delen Behov och analys") == 2
+    save_section(db_session, arvid, draft, "need", {"need": "abc"}, row.version_id)
+    assert list_log_messages(db_session, draft).count("skrev i delen Behov och analys") == 2
 
     clock.move(minutes=16)
-    save(db_session, arvid, draft, "need", {"need": "abcd"}, row.version_id)
-    assert sentences(db_session, draft).count("skrev i delen Behov och analys") == 3
+    save_section(db_session, arvid, draft, "need", {"need": "abcd"}, row.version_id)
+    assert list_log_messages(db_session, draft).count("skrev i delen Behov och analys") == 3
 
 
-def test_two_who_wrote_in_the_same_field_are_both_shown(db_session, fatima, arvid, draft):
-    first = save(db_session, fatima, draft, "need", {"need": "Stöd", "analysis": "Delat"})
+def test_concurrent_edits_of_same_field_conflict(db_session, fatima, arvid, draft):
+    first = save_section(db_session, fatima, draft, "need", {"need": "Stöd", "analysis": "Delat"})
     version = first.version_id
-    save(db_session, arvid, draft, "need", {"need": "Mer stöd", "analysis": "Delat"}, version)
+    save_section(
+        db_session, arvid, draft, "need", {"need": "Mer stöd", "analysis": "Delat"}, version
+    )
 
     with pytest.raises(EditConflict) as conflict:
-        save(db_session, fatima, draft, "need", {"need": "Annat", "analysis": "Delat"}, version)
+        save_section(
+            db_session, fatima, draft, "need", {"need": "Annat", "analysis": "Delat"}, version
+        )
 
     assert conflict.value.fields == (("need", "Behov", "Annat", "Mer stöd"),)
     assert conflict.value.other_person == "Arvid Tornberg"
@@ -179,13 +187,15 @@ def test_two_who_wrote_in_the_same_field_are_both_shown(db_session, fatima, arvi
     assert conflict.value.version == first.version_id
 
 
-def test_two_who_wrote_in_different_fields_need_not_choose(db_session, fatima, arvid, draft):
-    first = save(db_session, fatima, draft, "need", {"need": "Stöd", "analysis": "Delat"})
-    version, seen = first.version_id, compute_fingerprints(first.content)
-    save(db_session, arvid, draft, "need", {"need": "Mer stöd", "analysis": "Delat"}, version)
+def test_concurrent_edits_of_different_fields_are_merged(db_session, fatima, arvid, draft):
+    first = save_section(db_session, fatima, draft, "need", {"need": "Stöd", "analysis": "Delat"})
+    version, seen_fingerprints = first.version_id, compute_fingerprints(first.content)
+    save_section(
+        db_session, arvid, draft, "need", {"need": "Mer stöd", "analysis": "Delat"}, version
+    )
 
-    mine = {"need": "Stöd", "analysis": "Mycket delat", "background": "Länge"}
-    row = save(db_session, fatima, draft, "need", mine, version, seen)
+    own_answers = {"need": "Stöd", "analysis": "Mycket delat", "background": "Länge"}
+    row = save_section(db_session, fatima, draft, "need", own_answers, version, seen_fingerprints)
 
     assert row.content == {
         "need": "Mer stöd",
@@ -196,53 +206,63 @@ def test_two_who_wrote_in_different_fields_need_not_choose(db_session, fatima, a
 
 def test_days_of_two_writers_that_do_not_fit_together_are_refused(db_session, fatima, arvid, draft):
     days = {"starts_on": "2017-04-01", "ends_on": "2018-12-31"}
-    first = save(db_session, fatima, draft, "initiative", days)
-    version, seen = first.version_id, compute_fingerprints(first.content)
-    save(db_session, arvid, draft, "initiative", days | {"starts_on": "2018-06-01"}, version)
+    first = save_section(db_session, fatima, draft, "initiative", days)
+    version, seen_fingerprints = first.version_id, compute_fingerprints(first.content)
+    save_section(
+        db_session, arvid, draft, "initiative", days | {"starts_on": "2018-06-01"}, version
+    )
 
     with pytest.raises(AnswersRefused):
-        save(
-            db_session, fatima, draft, "initiative", days | {"ends_on": "2017-12-31"}, version, seen
+        save_section(
+            db_session,
+            fatima,
+            draft,
+            "initiative",
+            days | {"ends_on": "2017-12-31"},
+            version,
+            seen_fingerprints,
         )
 
 
-def test_an_answer_that_somebody_else_took_away_stays_away(db_session, fatima, arvid, draft):
-    first = save(db_session, fatima, draft, "need", {"need": "Stöd", "analysis": "Delat"})
-    version, seen = first.version_id, compute_fingerprints(first.content)
-    save(db_session, arvid, draft, "need", {"need": "Stöd"}, version)
+def test_answer_removed_by_other_writer_stays_removed(db_session, fatima, arvid, draft):
+    first = save_section(db_session, fatima, draft, "need", {"need": "Stöd", "analysis": "Delat"})
+    version, seen_fingerprints = first.version_id, compute_fingerprints(first.content)
+    save_section(db_session, arvid, draft, "need", {"need": "Stöd"}, version)
 
-    mine = {"need": "Stöd", "analysis": "Delat", "background": "Länge"}
-    row = save(db_session, fatima, draft, "need", mine, version, seen)
+    own_answers = {"need": "Stöd", "analysis": "Delat", "background": "Länge"}
+    row = save_section(db_session, fatima, draft, "need", own_answers, version, seen_fingerprints)
 
     assert row.content == {"need": "Stöd", "background": "Länge"}
 
 
 def test_a_list_that_both_changed_is_shown_whole(db_session, fatima, arvid, draft):
     goals = VAGEN_VIDARE["goals"]["goals"]
-    first = save(db_session, fatima, draft, "goals", {"goals": goals})
-    version, seen = first.version_id, compute_fingerprints(first.content)
-    theirs = [{**goals[0], "target": "50 procent"}]
-    save(db_session, arvid, draft, "goals", {"goals": theirs}, version)
+    first = save_section(db_session, fatima, draft, "goals", {"goals": goals})
+    version, seen_fingerprints = first.version_id, compute_fingerprints(first.content)
+    other_goals = [{**goals[0], "target": "50 procent"}]
+    save_section(db_session, arvid, draft, "goals", {"goals": other_goals}, version)
 
     with pytest.raises(EditConflict) as conflict:
         changed = [{**goals[0], "target": "60 procent"}, goals[1]]
-        save(db_session, fatima, draft, "goals", {"goals": changed}, version, seen)
+        save_section(
+            db_session, fatima, draft, "goals", {"goals": changed}, version, seen_fingerprints
+        )
 
-    ((_, _, mine, saved),) = conflict.value.fields
+    ((_, _, own_text, saved),) = conflict.value.fields
     parts = ("60 procent", "50 procent", "Deltagare mår bättre.")
-    assert [part in mine for part in parts] == [True, False, True]
+    assert [part in own_text for part in parts] == [True, False, True]
     assert [part in saved for part in parts] == [False, True, False]
 
 
 def test_a_budget_that_both_changed_is_shown_whole(db_session, fatima, arvid, draft):
-    first = save(db_session, fatima, draft, "budget", VAGEN_VIDARE["budget"])
-    version, seen = first.version_id, compute_fingerprints(first.content)
+    first = save_section(db_session, fatima, draft, "budget", VAGEN_VIDARE["budget"])
+    version, seen_fingerprints = first.version_id, compute_fingerprints(first.content)
     theirs = {**VAGEN_VIDARE["budget"], "applied": {"2017": 100}}
-    save(db_session, arvid, draft, "budget", theirs, version)
+    save_section(db_session, arvid, draft, "budget", theirs, version)
 
     with pytest.raises(EditConflict) as conflict:
         mine = {**VAGEN_VIDARE["budget"], "applied": {"2017": 20_000}}
-        save(db_session, fatima, draft, "budget", mine, version, seen)
+        save_section(db_session, fatima, draft, "budget", mine, version, seen_fingerprints)
 
     ((_, _, *sides),) = conflict.value.fields
     mine, saved = (set(side.splitlines()) for side in sides)
@@ -250,24 +270,29 @@ def test_a_budget_that_both_changed_is_shown_whole(db_session, fatima, arvid, dr
     assert "Analys och planering" in mine & saved
 
 
-def test_a_budget_that_only_one_changed_needs_no_question(db_session, fatima, arvid, draft):
-    first = save(db_session, fatima, draft, "budget", VAGEN_VIDARE["budget"])
-    version, seen = first.version_id, compute_fingerprints(first.content)
-    theirs = {**VAGEN_VIDARE["budget"], "applied": {"2017": 100}}
-    row = save(db_session, arvid, draft, "budget", theirs, version)
+def test_budget_changed_by_one_writer_does_not_conflict(db_session, fatima, arvid, draft):
+    first = save_section(db_session, fatima, draft, "budget", VAGEN_VIDARE["budget"])
+    version, seen_fingerprints = first.version_id, compute_fingerprints(first.content)
+    other_budget = {**VAGEN_VIDARE["budget"], "applied": {"2017": 100}}
+    row = save_section(db_session, arvid, draft, "budget", other_budget, version)
 
-    kept = save(db_session, fatima, draft, "budget", VAGEN_VIDARE["budget"], version, seen)
-    assert kept.content["applied"] == {"2017": 100}
+    merged_section = save_section(
+        db_session, fatima, draft, "budget", VAGEN_VIDARE["budget"], version, seen_fingerprints
+    )
+    assert merged_section.content["applied"] == {"2017": 100}
 
-    mine = {**VAGEN_VIDARE["budget"], "applied": {"2017": 300}}
-    again = save(
-        db_session, fatima, draft, "budget", mine, version, compute_fingerprints(row.content)
+    own_budget = {**VAGEN_VIDARE["budget"], "applied": {"2017": 300}}
+    again = save_section(
+        db_session, fatima, draft, "budget", own_budget, version, compute_fingerprints(row.content)
     )
     assert again.content["applied"] == {"2017": 300}
-    assert save(db_session, fatima, draft, "budget", mine, version).content == again.content
+    assert (
+        save_section(db_session, fatima, draft, "budget", own_budget, version).content
+        == again.content
+    )
 
 
-def ask(session, application, *keys):
+def request_completion(session, application, *keys):
     request = CompletionRequest(
         application_id=application.id,
         number=1,
@@ -287,7 +312,7 @@ def ask(session, application, *keys):
     return request
 
 
-def writable(session, application):
+def list_writable_sections(session, application):
     return set(
         filter(
             queries.load_access(session, application).can_edit_page,
@@ -297,36 +322,36 @@ def writable(session, application):
 
 
 def test_every_part_of_a_draft_can_be_written(db_session, draft):
-    assert writable(db_session, draft) == {page.key for page in list_sections(TailoredForm(1))} | {
-        FILES
-    }
+    assert list_writable_sections(db_session, draft) == {
+        page.key for page in list_sections(TailoredForm(1))
+    } | {FILES}
 
 
 @pytest.mark.parametrize("state", [s for s in ApplicationState if s is not ApplicationState.DRAFT])
-def test_what_has_been_sent_is_closed(db_session, fatima, state):
+def test_submitted_application_is_not_writable(db_session, fatima, state):
     application = create_application(db_session, state=state, actor=fatima)
 
-    assert writable(db_session, application) == frozenset()
+    assert list_writable_sections(db_session, application) == frozenset()
     with pytest.raises(DomainError) as refused:
-        save(db_session, fatima, application, "need", {"need": "Annat"}, 1)
+        save_section(db_session, fatima, application, "need", {"need": "Annat"}, 1)
     assert refused.value.code == "application.not_writable"
 
 
 def test_only_what_is_asked_for_can_be_completed(db_session, fatima):
     application = create_application(db_session, state=ApplicationState.REGISTERED, actor=fatima)
-    ask(db_session, application, "need", "risks")
+    request_completion(db_session, application, "need", "risks")
 
-    assert writable(db_session, application) == {"need", "risks"}
-    asked = queries.find_open_completion_request(db_session, application.id)
-    assert {point.key: point.text for point in asked.points} == {
+    assert list_writable_sections(db_session, application) == {"need", "risks"}
+    request = queries.find_open_completion_request(db_session, application.id)
+    assert {point.key: point.text for point in request.points} == {
         "need": "Beskriv mer.",
         "risks": "Beskriv mer.",
     }
-    assert save(db_session, fatima, application, "need", {"need": "Mer"}, 1).content == {
+    assert save_section(db_session, fatima, application, "need", {"need": "Mer"}, 1).content == {
         "need": "Mer"
     }
     with pytest.raises(DomainError) as refused:
-        save(db_session, fatima, application, "goals", {}, 1)
+        save_section(db_session, fatima, application, "goals", {}, 1)
     assert refused.value.code == "application.section_not_asked"
 
 
@@ -335,18 +360,22 @@ def test_only_what_is_asked_for_can_be_completed(db_session, fatima):
 def test_an_extension_or_a_change_inherits_everything_but_money(db_session, fatima, kind):
     earlier = create_application(db_session, state=ApplicationState.DECIDED, actor=fatima)
 
-    made = drafts.create_draft(db_session, actor=fatima, kind=kind, extends_id=earlier.id)
+    application = drafts.create_draft(db_session, actor=fatima, kind=kind, extends_id=earlier.id)
 
-    answers = queries.get_answers(db_session, made.id)
-    assert (made.extends_id, made.kind, made.name) == (earlier.id, kind, "Vägen vidare")
+    answers = queries.get_answers(db_session, application.id)
+    assert (application.extends_id, application.kind, application.name) == (
+        earlier.id,
+        kind,
+        "Vägen vidare",
+    )
     assert answers["initiative"]["kind"] == kind
     assert answers["goals"] == full_answers()["goals"]
-    assert ("budget" in answers, made.applied_ore) == (False, 0)
+    assert ("budget" in answers, application.applied_ore) == (False, 0)
     assert earlier.ends_on
     the_day_after = earlier.ends_on + timedelta(days=1)
     extended = (the_day_after, None)
     same = (earlier.starts_on, earlier.ends_on)
-    assert (made.starts_on, made.ends_on) == (
+    assert (application.starts_on, application.ends_on) == (
         extended if kind is ApplicationKind.EXTENSION else same
     )
     assert queries.get_answers(db_session, earlier.id)["initiative"]["kind"] == "esf"
@@ -372,7 +401,7 @@ def test_an_extension_of_nothing_is_refused(db_session, fatima):
 
 
 def test_answers_are_stored_once_for_each_page(db_session, fatima, draft):
-    save(db_session, fatima, draft, "need", {"need": "a"})
+    save_section(db_session, fatima, draft, "need", {"need": "a"})
 
     assert len(db_session.scalars(select(ApplicationSection)).all()) == 1
     assert set(queries.map_section_rows_by_key(db_session, draft.id)) == {"need"}
@@ -389,8 +418,8 @@ def test_answers_are_stored_once_for_each_page(db_session, fatima, draft):
     ],
 )
 def test_the_database_refuses_what_goes_around_the_services(db_session, fatima, draft, statement):
-    save(db_session, fatima, draft, "need", {"need": "Stöd"})
-    save(db_session, fatima, draft, "budget", {"applied": {"2018": 500}})
+    save_section(db_session, fatima, draft, "need", {"need": "Stöd"})
+    save_section(db_session, fatima, draft, "budget", {"applied": {"2018": 500}})
     collaborators.add_comment(
         db_session, actor=fatima, application_id=draft.id, key="need", text="Räcker det?"
     )
@@ -400,13 +429,13 @@ def test_the_database_refuses_what_goes_around_the_services(db_session, fatima, 
         db_session.execute(text(statement))
 
 
-def test_what_a_number_is_may_not_itself_be_a_personnummer(db_session, fatima):
-    said = {"place": "application:1", "where": "texten", "texts": {}}
+def test_explanation_of_number_may_not_contain_personnummer(db_session, fatima):
+    kwargs = {"place": "application:1", "where": "texten", "texts": {}}
     with pytest.raises(DomainError, match=r"release\.holds_number"):
-        approve_false_positives(db_session, actor=fatima, **said, reason="Det är 19121212-1212")
+        approve_false_positives(db_session, actor=fatima, **kwargs, reason="Det är 19121212-1212")
 
 
-def test_only_what_the_last_application_answered_is_taken_over(db_session, fatima):
+def test_draft_based_on_last_application_copies_only_reusable_answers(db_session, fatima):
     answers = {"organisation": {"name": "Medlefors"}, "initiative": {"name": "Bron"}}
     person = db_session.get(Person, fatima.person_id)
     create_world(db_session)
@@ -414,6 +443,8 @@ def test_only_what_the_last_application_answered_is_taken_over(db_session, fatim
         db_session, applicant=person, state=ApplicationState.SUBMITTED, answers=answers
     )
 
-    made = drafts.create_draft(db_session, actor=fatima, as_last_time=True)
+    application = drafts.create_draft(db_session, actor=fatima, as_last_time=True)
 
-    assert queries.get_answers(db_session, made.id) == {"organisation": {"name": "Medlefors"}}
+    assert queries.get_answers(db_session, application.id) == {
+        "organisation": {"name": "Medlefors"}
+    }

@@ -21,7 +21,7 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from tests.factories import people
 from tests.factories.applications import create_application
-from tests.integration.funding.applying.applicant_acts import add_part
+from tests.integration.funding.applying.applicant_acts import add_collaborator
 
 ARVID = "arvid@medlefors.example"
 PASSWORD = "fyra ord om hösten"
@@ -34,18 +34,18 @@ def application(db_session, world, fatima):
 
 
 @pytest.fixture
-def page(application):
+def collaborators_url(application):
     return f"/ansokningar/{application.id}/medarbetare"
 
 
 @pytest.fixture
-def invite(client, page, outbox):
+def invite(client, collaborators_url, outbox):
     """Invite an address as Fatima; return the path in the e-mail, if one was queued."""
 
     def send(email, **changes):
         before = len(outbox())
-        typed = {"given_name": "A", "family_name": "B", "email": email, "part": "comment"}
-        assert client.post(page, data=typed | changes).status_code == 303
+        form_values = {"given_name": "A", "family_name": "B", "email": email, "part": "comment"}
+        assert client.post(collaborators_url, data=form_values | changes).status_code == 303
         bodies = [message.body for message in outbox()[before:]]
         return re.search(r"/svara/medverka/\S+", bodies[0])[0] if bodies else None
 
@@ -64,10 +64,10 @@ def test_a_newcomer_exists_only_after_accepting(db_session, application, invite,
     assert arvid.post(link, data={"given_name": "Arvid", "family_name": ""}).status_code == 422
     assert count_rows(db_session) == before
 
-    choose = arvid.post(link, data=NEW_LOGIN, follow_redirects=True)
-    typed = choose.form() | {"password": PASSWORD, "again": PASSWORD}
-    answer = arvid.post(choose.request.full_path, data=typed)
-    assert answer.location == f"/ansokningar/{application.id}"
+    password_page = arvid.post(link, data=NEW_LOGIN, follow_redirects=True)
+    form_values = password_page.form() | {"password": PASSWORD, "again": PASSWORD}
+    response = arvid.post(password_page.request.full_path, data=form_values)
+    assert response.location == f"/ansokningar/{application.id}"
     assert arvid.get(f"/ansokningar/{application.id}").status_code == 200
     assert count_rows(db_session) == [count + 1 for count in before]
     joined = queries.list_collaborators(db_session, application.id)[-1]
@@ -78,11 +78,11 @@ def test_a_newcomer_exists_only_after_accepting(db_session, application, invite,
 
 
 def test_the_chair_accepts_with_her_own_login_and_can_leave(
-    db_session, world, fatima, application, page, invite, client, new_client, as_user
+    db_session, world, fatima, application, collaborators_url, invite, client, new_client, as_user
 ):
     world.chair.password_hash = password_hash = "her own"
     link = invite(world.chair.email)
-    assert world.chair.person.name not in client.get(page).words
+    assert world.chair.person.name not in client.get(collaborators_url).words
     for other in (new_client(), client):
         assert other.post(link, data=NEW_LOGIN).status_code == 422
     assert queries.get_collaborator_ids(db_session, application.id) == {fatima.id}
@@ -94,26 +94,28 @@ def test_the_chair_accepts_with_her_own_login_and_can_leave(
         fatima.id,
         world.chair.person_id,
     }
-    assert chair.post(f"{page}/{fatima.id}/ta-bort").status_code == 404
-    assert f"{page}/{world.chair.person_id}/ta-bort" in chair.get(page).text
-    assert chair.post(f"{page}/{world.chair.person_id}/ta-bort").status_code == 303
+    assert chair.post(f"{collaborators_url}/{fatima.id}/ta-bort").status_code == 404
+    assert (
+        f"{collaborators_url}/{world.chair.person_id}/ta-bort" in chair.get(collaborators_url).text
+    )
+    assert chair.post(f"{collaborators_url}/{world.chair.person_id}/ta-bort").status_code == 303
     assert queries.get_collaborator_ids(db_session, application.id) == {fatima.id}
 
 
-def test_the_office_and_closed_logins_get_nothing_and_the_inviter_cannot_tell(
-    db_session, world, page, invite, client, as_user
+def test_office_and_closed_logins_get_no_invitation_and_inviter_is_not_informed(
+    db_session, world, collaborators_url, invite, client, as_user
 ):
     world.chair.password_hash = "her own"
     world.auditor.closed_at = world.auditor.created_at
     assert [invite(user.email) for user in (world.director, world.auditor)] == [None, None]
     link = invite(world.chair.email)
-    assert client.get(page).words.count("Väntar på svar") == 3
+    assert client.get(collaborators_url).words.count("Väntar på svar") == 3
 
     people.create_seat(db_session, world.chair.person, Role.ADMINISTRATOR)
     assert "kansli kan inte medverka" in as_user(world.chair).post(link).words
 
 
-def test_an_invited_address_stays_with_its_owner(db_session, invite, new_client):
+def test_invited_email_address_is_linked_to_existing_person(db_session, invite, new_client):
     lisbet = people.create_person(db_session, "Lisbet Stenvik", email="lisbet@alvby.example")
     link = invite(lisbet.email)
     assert accounts.find_user_by_email(db_session, lisbet.email) is None
@@ -123,19 +125,25 @@ def test_an_invited_address_stays_with_its_owner(db_session, invite, new_client)
 
 @pytest.mark.parametrize("ending", ["declined", "withdrawn", "expired", "sender left"])
 def test_an_ended_invitation_cannot_be_accepted(
-    db_session, fatima, application, page, invite, client, new_client, clock, ending
+    db_session, fatima, application, collaborators_url, invite, client, new_client, clock, ending
 ):
     link = invite(ARVID)
     if ending == "declined":
         assert new_client().post(link, data={"do": "decline"}).status_code == 200
-        assert "Har tackat nej" in client.get(page).words
+        assert "Har tackat nej" in client.get(collaborators_url).words
     elif ending == "withdrawn":
-        client.post(*client.get(page).tree.xpath('//form[contains(@action, "aterkalla")]/@action'))
+        client.post(
+            *client.get(collaborators_url).tree.xpath(
+                '//form[contains(@action, "aterkalla")]/@action'
+            )
+        )
     elif ending == "expired":
         clock.move(days=14)
     else:
-        add_part(db_session, application, people.create_person(db_session), WriterPart.SUBMIT)
-        client.post(f"{page}/{fatima.id}/ta-bort")
+        add_collaborator(
+            db_session, application, people.create_person(db_session), WriterPart.SUBMIT
+        )
+        client.post(f"{collaborators_url}/{fatima.id}/ta-bort")
     assert new_client().post(link, data=NEW_LOGIN).status_code == 410
     assert accounts.find_user_by_email(db_session, ARVID) is None
 

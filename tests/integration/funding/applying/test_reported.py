@@ -31,30 +31,30 @@ def test_a_reported_initiative_is_applied_for_and_read_back_whole(
     answers = build_answers(seed) | {
         "initiative": build_answers(seed)["initiative"] | {"kind": "new"}
     }
-    made = drafts.create_draft(db_session, actor=office, on_paper=True)
+    application = drafts.create_draft(db_session, actor=office, on_paper=True)
     db_session.flush()
     for key, content in answers.items():
         drafts.save_section(
             db_session,
             actor=office,
-            application_id=made.id,
+            application_id=application.id,
             key=key,
             version=0,
             content=content,
         )
-    sent = submissions.submit_application(
+    submission = submissions.submit_application(
         db_session,
         actor=office,
-        application_id=made.id,
+        application_id=application.id,
         received_on=date(2021, 5, 3),
         scan=submissions.Scan("ansokan.pdf", b"%PDF-1.4\n%%EOF\n"),
     )
     db_session.flush()
 
-    assert made.state is ApplicationState.SUBMITTED
-    assert (made.name, made.organisation) == (seed.name, seed.owner)
-    assert made.applied_ore == seed.ore
-    assert queries.get_answers(db_session, made.id)["budget"] == answers["budget"]
-    assert sent.content["sections"]["budget"] == answers["budget"]
-    stored = db_session.query(AppliedYear).filter_by(application_id=made.id).all()
+    assert application.state is ApplicationState.SUBMITTED
+    assert (application.name, application.organisation) == (seed.name, seed.owner)
+    assert application.applied_ore == seed.ore
+    assert queries.get_answers(db_session, application.id)["budget"] == answers["budget"]
+    assert submission.content["sections"]["budget"] == answers["budget"]
+    stored = db_session.query(AppliedYear).filter_by(application_id=application.id).all()
     assert {row.year: row.ore for row in stored} == read_budget(answers["budget"]).applied

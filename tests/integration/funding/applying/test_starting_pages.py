@@ -14,57 +14,61 @@ from app.funding.applications.models import Application, Collaborator
 from app.kernel.core.actor import Role
 from tests.factories.applications import create_application
 from tests.factories.people import create_person
-from tests.integration.funding.applying.applicant_acts import add_part, open_call
+from tests.integration.funding.applying.applicant_acts import add_collaborator, open_call
 
 
 class TestStart:
     def test_without_an_open_call_the_page_says_what_to_do(self, client, fatima):
         assert "Ingen utlysning är öppen" in client.get("/ansokningar/ny").words
 
-    def test_it_begins_in_a_call_with_the_writer_as_the_one_who_leads(
-        self, client, db_session, fatima
-    ):
+    def test_application_starts_in_call_with_creator_as_submitter(self, client, db_session, fatima):
         call = open_call(db_session)
         open_call(db_session, title="Bara inbjudna", open_to_all=False)
         page = client.get(f"/ansokningar/ny?utlysning={call.id}")
         assert "Bara inbjudna" not in page.words
         form = {**page.form(), "kind": "pre_study"}
         assert client.post(f"/ansokningar/ny?utlysning={call.id}", data=form).status_code == 303
-        (made,) = db_session.scalars(select(Application))
-        assert (made.call_id, made.kind, made.on_paper) == (call.id, "pre_study", False)
+        (application,) = db_session.scalars(select(Application))
+        assert (application.call_id, application.kind, application.on_paper) == (
+            call.id,
+            "pre_study",
+            False,
+        )
         (member,) = db_session.scalars(select(Collaborator))
         assert (member.person_id, member.part) == (fatima.id, WriterPart.SUBMIT)
 
-    def test_the_next_one_begins_with_who_sent_the_last(self, client, db_session, fatima):
+    def test_new_application_is_prefilled_from_last_one(self, client, db_session, fatima):
         open_call(db_session)
         last = create_application(db_session, applicant=fatima, state=ApplicationState.SUBMITTED)
         form = {**client.get("/ansokningar/ny").form(), "kind": "new"}
-        draft = client.post("/ansokningar/ny", data=form).headers["Location"]
-        assert "kommer från er förra ansökan" in client.get(draft).words
+        draft_url = client.post("/ansokningar/ny", data=form).headers["Location"]
+        assert "kommer från er förra ansökan" in client.get(draft_url).words
         before = queries.get_answers(db_session, last.id)
-        assert queries.get_answers(db_session, int(draft.rpartition("/")[2])) == {
+        assert queries.get_answers(db_session, int(draft_url.rpartition("/")[2])) == {
             "organisation": {
-                name: one for name, one in before["organisation"].items() if "giro" not in name
+                name: answer
+                for name, answer in before["organisation"].items()
+                if "giro" not in name
             },
             "contacts": before["contacts"],
         }
 
-    def test_what_it_is_about_must_be_chosen(self, client, db_session, fatima):
+    def test_application_kind_is_required(self, client, db_session, fatima):
         open_call(db_session)
         page = client.post("/ansokningar/ny", data={"call_id": "1"})
         assert page.status_code == 422
         assert "Välj vad ansökan gäller." in page.words
 
-    def test_an_extension_goes_on_from_what_was_granted(self, client, db_session, fatima):
+    def test_extension_is_based_on_granted_application(self, client, db_session, fatima):
         earlier = create_application(db_session, applicant=fatima, state=ApplicationState.DECIDED)
         assert "Vägen vidare" in client.get("/ansokningar/ny").words
-        address = f"/ansokningar/ny?utgar_fran={earlier.id}"
-        page = client.get(address)
+        url = f"/ansokningar/ny?utgar_fran={earlier.id}"
+        page = client.get(url)
         assert page.heading == "Förläng eller ändra en insats"
-        client.post(address, data={**page.form(), "kind": "extension"})
-        made = db_session.scalars(select(Application).order_by(Application.id.desc())).first()
-        assert made.extends_id == earlier.id
-        assert made.organisation == "Medlefors folkhögskola"
+        client.post(url, data={**page.form(), "kind": "extension"})
+        extension = db_session.scalars(select(Application).order_by(Application.id.desc())).first()
+        assert extension.extends_id == earlier.id
+        assert extension.organisation == "Medlefors folkhögskola"
 
     def test_what_ended_long_ago_is_not_offered(self, client, db_session, fatima):
         ended = create_application(db_session, applicant=fatima, state=ApplicationState.DECIDED)
@@ -72,7 +76,7 @@ class TestStart:
         db_session.flush()
         assert "Vägen vidare" not in client.get("/ansokningar/ny").words
 
-    def test_somebody_elses_cannot_be_gone_on_from(self, client, db_session, fatima):
+    def test_other_applicants_application_cannot_be_extended(self, client, db_session, fatima):
         other = create_application(db_session, state=ApplicationState.DECIDED)
         for earlier in (other.id, 999, -1, 10**20):
             assert client.get(f"/ansokningar/ny?utgar_fran={earlier}").status_code == 404
@@ -81,10 +85,10 @@ class TestStart:
         page = office.get("/ansokningar/ny")
         assert page.heading == "Registrera en ansökan på papper"
         office.post("/ansokningar/ny", data={**page.form(), "kind": "new"})
-        (made,) = db_session.scalars(select(Application))
-        assert made.on_paper
-        assert made.call_id is None
-        assert queries.list_collaborators(db_session, made.id) == []
+        (application,) = db_session.scalars(select(Application))
+        assert application.on_paper
+        assert application.call_id is None
+        assert queries.list_collaborators(db_session, application.id) == []
 
     @pytest.mark.parametrize("role", [Role.CHAIR, Role.MEMBER, Role.AUDITOR])
     def test_others_do_not_apply(self, client, sign_in, world, role):
@@ -104,7 +108,7 @@ class TestColleagues:
     @pytest.fixture
     def arvid(self, db_session, application):
         person = create_person(db_session, "Arvid Tornberg", email="arvid@medlefors.example")
-        add_part(db_session, application, person, WriterPart.WRITE)
+        add_collaborator(db_session, application, person, WriterPart.WRITE)
         return person.id
 
     def test_the_same_person_is_not_added_twice(self, client, arvid, people):
@@ -113,27 +117,29 @@ class TestColleagues:
         assert page.status_code == 422
         assert "Arvid Tornberg arbetar redan med ansökan." in page.words
 
-    def test_parts_are_changed_but_somebody_must_be_able_to_submit(
+    def test_collaborator_roles_can_change_but_one_must_be_able_to_submit(
         self, client, fatima, arvid, people
     ):
-        mine = f"{people}/{fatima.id}/uppgift"
-        page = client.post(mine, data={f"p{fatima.id}-part": "comment"})
+        own_role_url = f"{people}/{fatima.id}/uppgift"
+        page = client.post(own_role_url, data={f"p{fatima.id}-part": "comment"})
         assert page.status_code == 422
         assert "Någon måste kunna skicka in ansökan." in page.words
 
-        theirs = f"{people}/{arvid}/uppgift"
-        assert client.post(theirs, data={f"p{arvid}-part": "submit"}).status_code == 303
-        assert client.post(theirs, data={f"p{arvid}-part": "submit"}).status_code == 303
-        assert client.post(mine, data={f"p{fatima.id}-part": "write"}).status_code == 303
+        colleague_role_url = f"{people}/{arvid}/uppgift"
+        assert client.post(colleague_role_url, data={f"p{arvid}-part": "submit"}).status_code == 303
+        assert client.post(colleague_role_url, data={f"p{arvid}-part": "submit"}).status_code == 303
+        assert client.post(own_role_url, data={f"p{fatima.id}-part": "write"}).status_code == 303
         assert client.get(people).status_code == 200
-        assert client.post(theirs, data={f"p{arvid}-part": "comment"}).status_code == 404
+        assert (
+            client.post(colleague_role_url, data={f"p{arvid}-part": "comment"}).status_code == 404
+        )
 
     def test_a_part_that_does_not_exist_is_refused(self, client, fatima, application, people):
         page = client.post(f"{people}/{fatima.id}/uppgift", data={f"p{fatima.id}-part": "chef"})
         assert page.status_code == 422
         assert "Välj ett av alternativen" in page.words
 
-    def test_a_colleague_is_let_go_after_a_question(self, client, fatima, arvid, people):
+    def test_colleague_is_removed_after_confirmation(self, client, fatima, arvid, people):
         assert client.get(f"{people}/{arvid}/ta-bort").heading == "Ta bort Arvid Tornberg"
         client.post(f"{people}/{arvid}/ta-bort")
         client.get(people)
@@ -151,15 +157,19 @@ class TestColleagues:
         assert answer.headers["Location"] == "/ansokningar"
         assert client.get(f"/ansokningar/{application.id}").status_code == 404
 
-    def test_only_those_who_lead_invite(self, new_client, sign_in, db_session, application, people):
+    def test_only_submitters_can_invite(self, new_client, sign_in, db_session, application, people):
         reader = new_client()
         actor = sign_in(reader, Role.APPLICANT)
-        add_part(db_session, application, db_session.get(Person, actor.person_id), WriterPart.WRITE)
+        add_collaborator(
+            db_session, application, db_session.get(Person, actor.person_id), WriterPart.WRITE
+        )
         page = reader.get(people)
         assert "Bjud in en kollega" not in page.words
         assert reader.post(people, data={"email": "x@y.se"}).status_code == 404
 
-    def test_nobody_else_sees_them(self, new_client, sign_in, office, application, people):
+    def test_collaborators_are_hidden_from_office_and_strangers(
+        self, new_client, sign_in, office, application, people
+    ):
         assert office.get(people).status_code == 404
         stranger = new_client()
         sign_in(stranger, Role.APPLICANT)

@@ -46,11 +46,11 @@ def office(world):
     return world.actor(world.director, Role.DIRECTOR)
 
 
-def begun(session, fatima=None, **values):
+def create_application_for(session, fatima=None, **values):
     return create_application(session, applicant=fatima, **values)
 
 
-def in_call(session, closes_on):
+def create_call_closing_on(session, closes_on):
     call = Call(
         title="Insatser 2017",
         text="Insatser.",
@@ -63,7 +63,7 @@ def in_call(session, closes_on):
     return call
 
 
-def planned(session, world, *days):
+def plan_board_meetings(session, world, *days):
     for day in days:
         create_meeting(session, world, held_on=day)
 
@@ -72,33 +72,35 @@ class TestSubmit:
     def test_it_gets_a_case_a_frozen_copy_a_record_and_a_receipt(
         self, db_session, fatima, applicant, outbox
     ):
-        application = begun(db_session, fatima)
+        application = create_application_for(db_session, fatima)
 
-        made = submissions.submit_application(
+        submission = submissions.submit_application(
             db_session, actor=applicant, application_id=application.id, link="https://x/ansokan"
         )
 
         assert application.state is ApplicationState.SUBMITTED
         assert application.case.number == "2017/0001"
         assert application.case.heading == "Ansökan om medfinansiering, Vägen vidare"
-        assert made.number == 1
-        assert made.sha256 == hash_submission(made.content)
-        assert made.content["sections"] == full_answers()
+        assert submission.number == 1
+        assert submission.sha256 == hash_submission(submission.content)
+        assert submission.content["sections"] == full_answers()
         (record,) = register.list_records(db_session, application.case_id)
         assert record.counterpart == "Medlefors folkhögskola"
         assert [file.filename for file in record.files] == ["Ansökan Vägen vidare.docx"]
         (mail,) = outbox()
         assert mail.recipient == "fatima@medlefors.example"
         assert "Vi har tagit emot er ansökan. Den har fått diarienummer 2017/0001." in mail.body
-        assert made.sha256 in mail.body
+        assert submission.sha256 in mail.body
         assert "https://x/ansokan" in mail.body
         assert "styrelsen" not in mail.body
 
     def test_the_receipt_promises_what_the_meeting_plan_says(
         self, db_session, world, fatima, applicant, outbox
     ):
-        planned(db_session, world, date(2017, 2, 24), date(2017, 3, 24), date(2017, 5, 12))
-        application = begun(db_session, fatima)
+        plan_board_meetings(
+            db_session, world, date(2017, 2, 24), date(2017, 3, 24), date(2017, 5, 12)
+        )
+        application = create_application_for(db_session, fatima)
 
         submissions.submit_application(db_session, actor=applicant, application_id=application.id)
 
@@ -107,21 +109,26 @@ class TestSubmit:
     def test_one_submission_is_kept_as_a_word_document_with_the_fingerprint(
         self, db_session, fatima, applicant
     ):
-        application = begun(db_session, fatima)
-        made = submissions.submit_application(
+        application = create_application_for(db_session, fatima)
+        submission = submissions.submit_application(
             db_session, actor=applicant, application_id=application.id
         )
-        content = files.read_content(made.file_version)
+        content = files.read_content(submission.file_version)
         assert content.startswith(b"PK")
-        assert made.file_version.data["inskickning"]["sha256"] == made.sha256
-        assert made.file_version.data["dnr"] == "2017/0001"
+        assert submission.file_version.data["inskickning"]["sha256"] == submission.sha256
+        assert submission.file_version.data["dnr"] == "2017/0001"
         assert db_session.scalars(select(Application.state)).all() == [ApplicationState.SUBMITTED]
-        assert [one.number for one in queries.list_submissions(db_session, application.id)] == [1]
+        assert [
+            stored_submission.number
+            for stored_submission in queries.list_submissions(db_session, application.id)
+        ] == [1]
 
-    def test_what_is_missing_stops_it_and_nothing_is_half_done(
+    def test_incomplete_application_is_refused_without_side_effects(
         self, db_session, fatima, applicant, outbox
     ):
-        application = begun(db_session, fatima, answers=full_answers(initiative={"summary": ""}))
+        application = create_application_for(
+            db_session, fatima, answers=full_answers(initiative={"summary": ""})
+        )
         db_session.commit()
 
         with pytest.raises(DomainError) as refused:
@@ -143,7 +150,9 @@ class TestSubmit:
             {"party_type": "municipality", "name": name, "contribution": "Handledare."}
             for name in ("Norsjö kommun", "Malå kommun")
         ]
-        application = begun(db_session, fatima, answers=full_answers(parties={"parties": rows}))
+        application = create_application_for(
+            db_session, fatima, answers=full_answers(parties={"parties": rows})
+        )
         with pytest.raises(DomainError):
             submissions.submit_application(
                 db_session, actor=applicant, application_id=application.id
@@ -155,8 +164,8 @@ class TestSubmit:
     def test_after_the_last_day_it_is_refused_until_the_office_opens_it(
         self, db_session, fatima, applicant, office, outbox
     ):
-        call = in_call(db_session, date(2017, 2, 14))
-        application = begun(db_session, fatima, call_id=call.id)
+        call = create_call_closing_on(db_session, date(2017, 2, 14))
+        application = create_application_for(db_session, fatima, call_id=call.id)
         with pytest.raises(DomainError) as refused:
             submissions.submit_application(
                 db_session, actor=applicant, application_id=application.id
@@ -176,7 +185,7 @@ class TestSubmit:
         assert application.state is ApplicationState.SUBMITTED
 
     def test_a_second_time_is_refused(self, db_session, fatima, applicant):
-        application = begun(db_session, fatima)
+        application = create_application_for(db_session, fatima)
         submissions.submit_application(db_session, actor=applicant, application_id=application.id)
         with pytest.raises(DomainError) as refused:
             submissions.submit_application(
@@ -185,7 +194,7 @@ class TestSubmit:
         assert refused.value.code == "transition.not_allowed"
 
     def test_the_database_keeps_one_sending_per_number(self, db_session, fatima, applicant):
-        application = begun(db_session, fatima)
+        application = create_application_for(db_session, fatima)
         submissions.submit_application(db_session, actor=applicant, application_id=application.id)
         with pytest.raises(IntegrityError), db_session.begin_nested():
             db_session.execute(
@@ -200,7 +209,7 @@ class TestSubmit:
 
 class TestFreeze:
     def test_each_is_numbered_and_the_earlier_one_stays(self, db_session, fatima, applicant):
-        application = begun(db_session, fatima)
+        application = create_application_for(db_session, fatima)
         first = submissions.submit_application(
             db_session, actor=applicant, application_id=application.id
         )
@@ -217,7 +226,7 @@ class TestFreeze:
 
     def test_the_attachments_are_named_with_their_fingerprints(self, db_session, fatima, applicant):
 
-        application = begun(db_session, fatima)
+        application = create_application_for(db_session, fatima)
         add_file(
             db_session,
             actor=applicant,
@@ -225,17 +234,17 @@ class TestFreeze:
             filename="avsikt.pdf",
             content=PDF,
         )
-        made = submissions.submit_application(
+        submission = submissions.submit_application(
             db_session, actor=applicant, application_id=application.id
         )
-        (file,) = made.content["files"]
+        (file,) = submission.content["files"]
         assert file["filename"] == "avsikt.pdf"
         assert len(file["sha256"]) == 64
         (record,) = register.list_records(db_session, application.case_id)
         assert len(record.files) == 2
 
     def test_a_draft_is_printed_with_its_mark_and_the_same_all_day(self, db_session, fatima):
-        application = begun(db_session, fatima, answers={})
+        application = create_application_for(db_session, fatima, answers={})
         first, second = (
             render_draft_document(db_session, application),
             render_draft_document(db_session, application),
@@ -245,8 +254,8 @@ class TestFreeze:
 
 
 class TestOnPaper:
-    def paper(self, session, **values):
-        return begun(session, on_paper=True, **values)
+    def create_paper_application(self, session, **values):
+        return create_application_for(session, on_paper=True, **values)
 
     def scan(self):
         return submissions.Scan("ansokan.pdf", PDF)
@@ -254,7 +263,7 @@ class TestOnPaper:
     def test_it_is_registered_as_of_the_day_it_came_with_the_scan(
         self, db_session, world, office, outbox
     ):
-        application = self.paper(db_session)
+        application = self.create_paper_application(db_session)
         submissions.submit_application(
             db_session,
             actor=office,
@@ -269,9 +278,11 @@ class TestOnPaper:
         assert [mail.recipient for mail in outbox()] == ["fatima@medlefors.example"]
 
     @pytest.mark.parametrize("kind", ["extension", "change"])
-    def test_one_that_goes_on_from_nothing_is_not_registered(self, db_session, world, office, kind):
+    def test_extension_or_change_without_earlier_application_is_refused(
+        self, db_session, world, office, kind
+    ):
         answers = full_answers(initiative={"kind": kind})
-        application = self.paper(db_session, answers=answers)
+        application = self.create_paper_application(db_session, answers=answers)
         with pytest.raises(DomainError) as refused:
             submissions.submit_application(
                 db_session,
@@ -283,8 +294,8 @@ class TestOnPaper:
         assert refused.value.details["reasons"] == ["application.incomplete"]
 
     def test_one_that_came_in_time_is_taken_in_after_the_last_day(self, db_session, world, office):
-        call = in_call(db_session, date(2017, 2, 12))
-        application = self.paper(db_session, call_id=call.id)
+        call = create_call_closing_on(db_session, date(2017, 2, 12))
+        application = self.create_paper_application(db_session, call_id=call.id)
         submissions.submit_application(
             db_session,
             actor=office,
@@ -295,8 +306,8 @@ class TestOnPaper:
         assert application.state is ApplicationState.SUBMITTED
 
     def test_one_that_came_late_needs_a_reason(self, db_session, world, office):
-        call = in_call(db_session, date(2017, 2, 9))
-        application = self.paper(db_session, call_id=call.id)
+        call = create_call_closing_on(db_session, date(2017, 2, 9))
+        application = self.create_paper_application(db_session, call_id=call.id)
         values = {"received_on": date(2017, 2, 10), "scan": self.scan()}
         with pytest.raises(DomainError) as refused:
             submissions.submit_application(
@@ -311,7 +322,10 @@ class TestOnPaper:
             **values,
         )
         assert application.state is ApplicationState.SUBMITTED
-        notes = [one.note for one in audit_log.list_state_changes(db_session, application)]
+        notes = [
+            state_change.note
+            for state_change in audit_log.list_state_changes(db_session, application)
+        ]
         assert notes == ["Posten var sen."]
 
     @pytest.mark.parametrize(
@@ -323,10 +337,10 @@ class TestOnPaper:
             ({"scan": submissions.Scan("ansokan.docm", PDF)}, "documents.macros"),
         ],
     )
-    def test_what_is_missing_about_its_coming_is_said_beside_the_field(
+    def test_missing_or_invalid_receipt_date_or_scan_gives_field_error(
         self, db_session, world, office, change, code
     ):
-        application = self.paper(db_session)
+        application = self.create_paper_application(db_session)
         values = {"received_on": date(2017, 2, 10), "scan": self.scan(), **change}
         with pytest.raises(DomainError) as refused:
             submissions.submit_application(
@@ -335,8 +349,10 @@ class TestOnPaper:
         assert refused.value.code == code
         assert refused.value.field in {"received_on", "scan"}
 
-    def test_what_belongs_to_paper_is_refused_for_the_others(self, db_session, fatima, applicant):
-        application = begun(db_session, fatima)
+    def test_late_reason_is_refused_unless_application_is_on_paper(
+        self, db_session, fatima, applicant
+    ):
+        application = create_application_for(db_session, fatima)
         with pytest.raises(DomainError, match="only_paper"):
             submissions.submit_application(
                 db_session,
@@ -349,8 +365,10 @@ class TestOnPaper:
 @pytest.mark.parametrize(
     "state", [ApplicationState.DRAFT, ApplicationState.DECIDED, ApplicationState.WITHDRAWN]
 )
-def test_rule_dec_nothing_is_promised_when_it_is_not_under_way(db_session, fatima, state):
-    application = begun(db_session, fatima, state=state)
+def test_rule_dec_no_board_date_is_promised_unless_application_is_pending(
+    db_session, fatima, state
+):
+    application = create_application_for(db_session, fatima, state=state)
     assert submissions.get_expected_schedule(db_session, application).board_on is None
 
 
@@ -359,8 +377,8 @@ def test_one_that_does_not_exist_cannot_be_sent(db_session, applicant):
         submissions.submit_application(db_session, actor=applicant, application_id=999)
 
 
-def test_a_colleague_needs_an_address(db_session, fatima, applicant):
-    application = begun(db_session, fatima)
+def test_inviting_colleague_requires_email_address(db_session, fatima, applicant):
+    application = create_application_for(db_session, fatima)
     nobody = Colleague("Arvid", "Tornberg", " ")
     with pytest.raises(DomainError, match="collaborator_email_missing"):
         invite(db_session, actor=applicant, application_id=application.id, colleague=nobody)

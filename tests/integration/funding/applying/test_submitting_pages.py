@@ -16,7 +16,7 @@ from tests.factories.applications import create_application, full_answers
 from tests.factories.meetings import create_meeting
 from tests.integration.funding.applying.applicant_acts import (
     PDF,
-    add_part,
+    add_collaborator,
     ask_for_completion,
     open_call,
 )
@@ -34,33 +34,37 @@ class TestCheckAndPreview:
     @pytest.mark.parametrize(
         ("kind", "begins"), [("extension", "En förlängning"), ("change", "En ändring")]
     )
-    def test_an_extension_or_a_change_of_nothing_is_told_what_to_do_instead(
+    def test_extension_or_change_without_earlier_application_shows_guidance(
         self, client, db_session, fatima, kind, begins
     ):
         application = create_application(
             db_session, applicant=fatima, answers=full_answers(initiative={"kind": kind})
         )
-        sentence = f"{begins} söks från en beviljad insats."
+        error = f"{begins} söks från en beviljad insats."
         check = client.get(f"/ansokningar/{application.id}/kontroll")
         assert "1 sak saknas" in check.words
-        assert sentence in check.words
+        assert error in check.words
         assert f'href="/ansokningar/{application.id}/del/initiative#kind"' in check.text
         part = client.get(f"/ansokningar/{application.id}/del/initiative")
-        assert (part.status_code, part.words.count(sentence)) == (200, 2)
+        assert (part.status_code, part.words.count(error)) == (200, 2)
         assert 'id="kind-error"' in part.text
         forced = client.post(f"/ansokningar/{application.id}/skicka-in", data={"confirmed": "y"})
         assert forced.status_code == 422
-        assert sentence in forced.words
+        assert error in forced.words
 
     def test_what_has_changed_since_it_was_read_is_not_sent(self, client, db_session, fatima):
         application = create_application(db_session, applicant=fatima, answers=full_answers())
-        home = f"/ansokningar/{application.id}"
-        read = client.get(f"{home}/skicka-in").form() | {"confirmed": "y"}
-        need = client.get(f"{home}/del/need").form(f"{home}/del/need")
-        client.post(f"{home}/del/need", data=need | {"need": "Något annat"})
-        anew = client.post(f"{home}/skicka-in", data=read, follow_redirects=True)
-        assert "Åtgärden utfördes inte" in anew.words
-        sent = client.post(f"{home}/skicka-in", data=anew.form() | {"confirmed": "y"})
+        application_url = f"/ansokningar/{application.id}"
+        stale_form = client.get(f"{application_url}/skicka-in").form() | {"confirmed": "y"}
+        need = client.get(f"{application_url}/del/need").form(f"{application_url}/del/need")
+        client.post(f"{application_url}/del/need", data=need | {"need": "Något annat"})
+        reloaded_page = client.post(
+            f"{application_url}/skicka-in", data=stale_form, follow_redirects=True
+        )
+        assert "Åtgärden utfördes inte" in reloaded_page.words
+        sent = client.post(
+            f"{application_url}/skicka-in", data=reloaded_page.form() | {"confirmed": "y"}
+        )
         assert "skicka-in" not in sent.location
 
     def test_the_kind_that_a_draft_was_begun_as_is_not_asked_for(self, client, db_session, fatima):
@@ -80,7 +84,7 @@ class TestCheckAndPreview:
         assert "Ansökan är komplett" in client.get(f"/ansokningar/{application.id}/kontroll").words
         assert "kind-error" not in client.get(f"/ansokningar/{application.id}/del/initiative").text
 
-    def test_what_is_only_pointed_out_hinders_nothing(self, client, db_session, fatima):
+    def test_warning_does_not_block_submission(self, client, db_session, fatima):
         application = create_application(
             db_session, applicant=fatima, answers=full_answers(target_group={"age_to": 70})
         )
@@ -122,7 +126,7 @@ class TestCheckAndPreview:
 
     def test_somebody_who_only_comments_gets_no_links_to_write(self, client, db_session, fatima):
         application = create_application(db_session, answers={})
-        add_part(db_session, application, fatima, WriterPart.COMMENT)
+        add_collaborator(db_session, application, fatima, WriterPart.COMMENT)
         page = client.get(f"/ansokningar/{application.id}/kontroll")
         assert "/del/" not in page.text
 
@@ -182,18 +186,20 @@ class TestSubmit:
         assert "Sista ansökningsdagen har passerat" in page.words
         assert "kansli@alvbygden.example" in page.words
         unfinished = create_application(db_session, applicant=fatima, call_id=call.id, answers={})
-        for one in (application, unfinished):
-            assert "Kontakta kansliet" in client.get(f"/ansokningar/{one.id}").words
+        for draft in (application, unfinished):
+            assert "Kontakta kansliet" in client.get(f"/ansokningar/{draft.id}").words
 
     def test_before_it_is_sent_there_is_no_receipt(self, client, application):
         assert client.get(f"/ansokningar/{application.id}/kvitto").status_code == 404
 
-    def test_only_those_with_the_part_send(
+    def test_only_submitters_can_submit(
         self, new_client, sign_in, db_session, application, address, office
     ):
         writer = new_client()
         actor = sign_in(writer, Role.APPLICANT)
-        add_part(db_session, application, db_session.get(Person, actor.person_id), WriterPart.WRITE)
+        add_collaborator(
+            db_session, application, db_session.get(Person, actor.person_id), WriterPart.WRITE
+        )
         assert writer.get(address).status_code == 404
         assert writer.post(address, data={"confirmed": "y"}).status_code == 404
         assert office.get(address).status_code == 404
@@ -217,7 +223,7 @@ class TestSubmit:
         assert "2017/0001" in receipt
         assert "Kom in 2017-02-10" in receipt
 
-    def test_a_later_sending_is_pointed_to(self, client, db_session, fatima, application):
+    def test_old_submission_links_to_latest(self, client, db_session, fatima, application):
         actor_is = db_session.get(Person, fatima.id)
         assert actor_is is fatima
         application.state = ApplicationState.DRAFT
@@ -226,9 +232,7 @@ class TestSubmit:
         page = client.get(f"/ansokningar/{application.id}/inskickad/1")
         assert "Läs den senaste versionen" in page.words
 
-    def test_one_that_was_kept_without_its_data_is_read_all_the_same(
-        self, client, db_session, fatima
-    ):
+    def test_submission_without_stored_document_data_is_readable(self, client, db_session, fatima):
         application = create_application(
             db_session, applicant=fatima, state=ApplicationState.SUBMITTED
         )
@@ -237,11 +241,11 @@ class TestSubmit:
 
 
 class TestWithdraw:
-    def test_a_draft_is_taken_back_after_a_question(self, client, db_session, fatima):
+    def test_draft_is_withdrawn_after_confirmation(self, client, db_session, fatima):
         application = create_application(db_session, applicant=fatima)
-        address = f"/ansokningar/{application.id}/aterta"
-        assert "Utkastet stängs" in client.get(address).words
-        assert client.post(address, data={"reason": ""}).status_code == 303
+        url = f"/ansokningar/{application.id}/aterta"
+        assert "Utkastet stängs" in client.get(url).words
+        assert client.post(url, data={"reason": ""}).status_code == 303
         assert "Återtagen" in client.get(f"/ansokningar/{application.id}").words
 
     def test_after_the_decision_it_is_refused(self, client, db_session, fatima):
@@ -253,14 +257,16 @@ class TestWithdraw:
         assert "Återta ansökan" not in client.get(f"/ansokningar/{application.id}").words
 
 
-def test_a_change_that_changes_nothing_is_asked_about(client, db_session, fatima):
+def test_change_identical_to_granted_application_needs_confirmation(client, db_session, fatima):
     earlier = create_application(db_session, applicant=fatima, state=ApplicationState.DECIDED)
     answers = full_answers(initiative={"kind": "change"})
     del answers["budget"]
-    made = create_application(db_session, applicant=fatima, answers=answers, extends_id=earlier.id)
-    address = f"/ansokningar/{made.id}/skicka-in"
+    application = create_application(
+        db_session, applicant=fatima, answers=answers, extends_id=earlier.id
+    )
+    url = f"/ansokningar/{application.id}/skicka-in"
 
-    asked = client.post(address, data={"confirmed": "y"})
-    assert asked.status_code == 422
-    assert "identisk med den som redan är beviljad" in asked.words
-    assert client.post(address, data={"confirmed": "y", "unchanged": "y"}).status_code == 303
+    response = client.post(url, data={"confirmed": "y"})
+    assert response.status_code == 422
+    assert "identisk med den som redan är beviljad" in response.words
+    assert client.post(url, data={"confirmed": "y", "unchanged": "y"}).status_code == 303

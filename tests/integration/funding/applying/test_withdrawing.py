@@ -39,7 +39,7 @@ def office(world):
     return world.actor(world.director, Role.DIRECTOR)
 
 
-def begun(session, fatima=None, **values):
+def create_application_for(session, fatima=None, **values):
     return create_application(session, applicant=fatima, **values)
 
 
@@ -49,16 +49,16 @@ class TestReopen:
         [({"until": date(2017, 2, 14)}, "until"), ({"reason": " "}, "reason")],
     )
     def test_a_day_to_come_and_a_reason_are_needed(self, db_session, fatima, office, values, field):
-        application = begun(db_session, fatima)
-        wanted = {"until": date(2017, 2, 20), "reason": "Sjukdom.", **values}
+        application = create_application_for(db_session, fatima)
+        kwargs = {"until": date(2017, 2, 20), "reason": "Sjukdom.", **values}
         with pytest.raises(DomainError) as refused:
             submissions.extend_submission_deadline(
-                db_session, actor=office, application_id=application.id, **wanted
+                db_session, actor=office, application_id=application.id, **kwargs
             )
         assert refused.value.field == field
 
-    def test_one_that_has_been_sent_is_completed_instead(self, db_session, fatima, office):
-        application = begun(db_session, fatima, state=ApplicationState.SUBMITTED)
+    def test_submitted_application_cannot_be_reopened(self, db_session, fatima, office):
+        application = create_application_for(db_session, fatima, state=ApplicationState.SUBMITTED)
         with pytest.raises(DomainError, match="only_drafts"):
             submissions.extend_submission_deadline(
                 db_session,
@@ -71,13 +71,15 @@ class TestReopen:
 
 class TestWithdraw:
     def test_a_draft_leaves_no_trace_in_the_register(self, db_session, fatima, applicant):
-        application = begun(db_session, fatima)
+        application = create_application_for(db_session, fatima)
         submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.WITHDRAWN
         assert application.case_id is None
 
     def test_one_that_was_sent_stays_in_its_case(self, db_session, fatima, applicant):
-        application = begun(db_session, fatima, state=ApplicationState.IN_PREPARATION)
+        application = create_application_for(
+            db_session, fatima, state=ApplicationState.IN_PREPARATION
+        )
         submissions.withdraw_application(
             db_session,
             actor=applicant,
@@ -91,24 +93,31 @@ class TestWithdraw:
         }
         assert db_session.scalars(select(Submission)).all()
 
-    def test_those_who_wrote_it_and_the_group_that_prepares_it_are_told(
+    def test_writers_and_preparation_group_are_notified(
         self, db_session, world, office, fatima, applicant, outbox
     ):
-        application = begun(db_session, fatima, state=ApplicationState.REGISTERED)
+        application = create_application_for(db_session, fatima, state=ApplicationState.REGISTERED)
         rounds.assign_to_group(
             db_session, actor=office, application_id=application.id, body_id=world.group.id
         )
         submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
-        told = {(mail.recipient, mail.heading) for mail in outbox()}
-        assert ("fatima@medlefors.example", f"Ansökan är återtagen: {application.name}") in told
-        asked = {to for to, what in told if what == f"Inget yttrande behövs: {application.name}"}
-        assert asked
-        assert "fatima@medlefors.example" not in asked
+        sent_emails = {(mail.recipient, mail.heading) for mail in outbox()}
+        assert (
+            "fatima@medlefors.example",
+            f"Ansökan är återtagen: {application.name}",
+        ) in sent_emails
+        group_recipients = {
+            recipient
+            for recipient, subject in sent_emails
+            if subject == f"Inget yttrande behövs: {application.name}"
+        }
+        assert group_recipients
+        assert "fatima@medlefors.example" not in group_recipients
 
     def test_it_leaves_the_meeting_that_the_group_was_to_treat_it_in(
         self, db_session, world, office, fatima, applicant
     ):
-        application = begun(db_session, fatima, state=ApplicationState.REGISTERED)
+        application = create_application_for(db_session, fatima, state=ApplicationState.REGISTERED)
         round_ = rounds.assign_to_group(
             db_session,
             actor=office,
@@ -121,19 +130,17 @@ class TestWithdraw:
         submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
         assert count_matters_by_meeting(db_session) == {}
 
-    def test_an_open_request_for_completion_is_taken_back(
-        self, db_session, fatima, applicant, clock
-    ):
-        application = begun(db_session, fatima, state=ApplicationState.SUBMITTED)
-        asked = ask_for_completion(db_session, application)
+    def test_open_completion_request_is_withdrawn(self, db_session, fatima, applicant, clock):
+        application = create_application_for(db_session, fatima, state=ApplicationState.SUBMITTED)
+        request = ask_for_completion(db_session, application)
         submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
-        assert asked.state is CompletionState.WITHDRAWN
+        assert request.state is CompletionState.WITHDRAWN
 
     @pytest.mark.parametrize(
         "state", [ApplicationState.DECIDED, ApplicationState.CLOSED, ApplicationState.WITHDRAWN]
     )
     def test_after_the_decision_it_is_refused(self, db_session, fatima, applicant, state):
-        application = begun(db_session, fatima, state=state)
+        application = create_application_for(db_session, fatima, state=state)
         with pytest.raises(DomainError) as refused:
             submissions.withdraw_application(
                 db_session, actor=applicant, application_id=application.id
@@ -144,10 +151,10 @@ class TestWithdraw:
 class TestWithdrawFromAnAgenda:
     @pytest.fixture
     def application(self, db_session, world):
-        return board.ready(db_session, world)
+        return board.create_ready_application(db_session, world)
 
     def test_the_case_leaves_the_agenda(self, db_session, world, application, applicant):
-        meeting = board.placed(db_session, world, application)
+        meeting = board.place_on_agenda(db_session, world, application)
         submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.WITHDRAWN
         assert not agenda_queries.find_item_about_case(
@@ -157,19 +164,19 @@ class TestWithdrawFromAnAgenda:
     def test_it_is_too_late_on_the_day_of_the_meeting(
         self, db_session, world, application, applicant, clock
     ):
-        board.placed(db_session, world, application)
+        board.place_on_agenda(db_session, world, application)
         clock.stop("2017-02-24 08:00")
         with pytest.raises(DomainError, match="board_treats_it"):
             submissions.withdraw_application(
                 db_session, actor=applicant, application_id=application.id
             )
 
-    def test_the_page_says_so_instead_of_asking(
+    def test_withdraw_page_explains_that_it_is_too_late(
         self, client, sign_in, db_session, world, fatima, clock
     ):
-        application = board.ready(db_session, world, applicant=fatima)
+        application = board.create_ready_application(db_session, world, applicant=fatima)
         create_seat(db_session, fatima, Role.APPLICANT)
-        board.placed(db_session, world, application)
+        board.place_on_agenda(db_session, world, application)
         clock.stop("2017-02-24 08:00")
         sign_in(client, create_login(db_session, fatima, password=None))
         words = client.get(f"/ansokningar/{application.id}/aterta").words
@@ -177,12 +184,14 @@ class TestWithdrawFromAnAgenda:
         assert "behandlas inte längre" not in words
 
     def test_the_promise_is_the_day_of_the_agenda(self, db_session, world, application):
-        board.placed(db_session, world, application)
+        board.place_on_agenda(db_session, world, application)
         assert submissions.get_expected_schedule(db_session, application).board_on == date(
             2017, 2, 24
         )
 
-    def test_without_a_day_there_is_nothing_to_leave(self, db_session, fatima, applicant):
-        application = begun(db_session, fatima, state=ApplicationState.ON_AGENDA)
+    def test_application_on_agenda_without_meeting_can_be_withdrawn(
+        self, db_session, fatima, applicant
+    ):
+        application = create_application_for(db_session, fatima, state=ApplicationState.ON_AGENDA)
         submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.WITHDRAWN

@@ -29,17 +29,17 @@ from tests.integration.funding.applying.applicant_acts import PDF, open_call
 ALL = "/ansokningar/utlysningar"
 
 
-def change(browser, address, action=None, **values):
+def submit_form(browser, url, action=None, **values):
     """Post a page's form with some fields changed and the rest as displayed."""
-    page = browser.get(address)
-    answer = browser.post(action or address, data={**page.form(action), **values})
-    assert answer.status_code == 303, answer.words
-    return answer
+    page = browser.get(url)
+    response = browser.post(action or url, data={**page.form(action), **values})
+    assert response.status_code == 303, response.words
+    return response
 
 
-def written(office, db_session, start: str, **values) -> Call:
+def create_published_call(office, db_session, start: str, **values) -> Call:
     """Create and publish a call through the office's pages."""
-    change(
+    submit_form(
         office,
         f"{ALL}/ny",
         title=f"Utlysning {start}",
@@ -55,18 +55,18 @@ def written(office, db_session, start: str, **values) -> Call:
     return call
 
 
-def begun(client, db_session, call: Call) -> Application:
-    change(client, f"/ansokningar/ny?utlysning={call.id}", kind="new", call_id=str(call.id))
+def start_application(client, db_session, call: Call) -> Application:
+    submit_form(client, f"/ansokningar/ny?utlysning={call.id}", kind="new", call_id=str(call.id))
     return db_session.scalars(select(Application).order_by(Application.id.desc())).first()
 
 
-def answer(session, application: Application, **own) -> None:
+def save_sample_answers(session, application: Application, **overrides) -> None:
     """Save sample answers in every section of the form, with per-section overrides."""
     sample = full_answers()
     for page in list_sections(application.form):
-        given = {one.name: sample.get(page.key, {}).get(one.name) for one in page.fields}
+        answers = {field.name: sample.get(page.key, {}).get(field.name) for field in page.fields}
         if page.key == "budget":
-            given = sample["budget"]
+            answers = sample["budget"]
         drafts.save_section(
             session,
             actor=Actor(
@@ -75,15 +75,16 @@ def answer(session, application: Application, **own) -> None:
             application_id=application.id,
             key=page.key,
             version=0,
-            content={k: v for k, v in given.items() if v is not None} | own.get(page.key, {}),
+            content={name: answer for name, answer in answers.items() if answer is not None}
+            | overrides.get(page.key, {}),
         )
 
 
 def test_a_small_association_takes_the_short_form(client, office, db_session, fatima):
-    call = written(office, db_session, "short")
+    call = create_published_call(office, db_session, "short")
     assert "Kort formulär, 9 delar" in office.get(f"{ALL}/{call.id}").words
 
-    application = begun(client, db_session, call)
+    application = start_application(client, db_session, call)
     page = client.get(f"/ansokningar/{application.id}")
     assert "Risker" not in page.words
     assert "Analys" not in client.get(f"/ansokningar/{application.id}/del/need").words
@@ -91,7 +92,7 @@ def test_a_small_association_takes_the_short_form(client, office, db_session, fa
     assert "Söks av förbundet" in budget
     assert "Andra som betalar" not in budget
 
-    answer(
+    save_sample_answers(
         db_session,
         application,
         budget={
@@ -112,20 +113,20 @@ def test_a_small_association_takes_the_short_form(client, office, db_session, fa
     assert "Kostnader" in words
 
 
-def test_another_asks_its_own_questions_and_sets_its_own_terms(client, office, db_session, fatima):
-    call = written(office, db_session, "whole", criteria="Nytta för flera parter.")
-    questions = f"{ALL}/{call.id}/fragor"
-    change(
+def test_call_can_have_custom_questions_and_terms(client, office, db_session, fatima):
+    call = create_published_call(office, db_session, "whole", criteria="Nytta för flera parter.")
+    questions_url = f"{ALL}/{call.id}/fragor"
+    submit_form(
         office,
-        questions,
+        questions_url,
         parts=["need", "target_group", "goals", "parties", "contacts"],
         categories="Löner\nLokalhyra",
         reports="quarter",
         terms="Medlen betalas ut i efterskott.",
     )
-    change(
+    submit_form(
         office,
-        f"{questions}/need",
+        f"{questions_url}/need",
         **{
             "ask_background": "off",
             "ask_experience": "required",
@@ -139,79 +140,79 @@ def test_another_asks_its_own_questions_and_sets_its_own_terms(client, office, d
             "own-1-required": "no",
         },
     )
-    change(
+    submit_form(
         office,
-        f"{questions}/files",
+        f"{questions_url}/files",
         **{"own-0-label": "Avsiktsförklaring", "own-0-required": "yes"},
     )
-    assert "varav 2 egna" in office.get(questions).words
+    assert "varav 2 egna" in office.get(questions_url).words
 
-    application = begun(client, db_session, call)
-    one = f"/ansokningar/{application.id}"
-    need = client.get(f"{one}/del/need")
+    application = start_application(client, db_session, call)
+    url = f"/ansokningar/{application.id}"
+    need = client.get(f"{url}/del/need")
     assert "Bakgrund" not in need.words
     assert "Vilka har ni frågat?" in need.words
-    assert "Löner" in client.get(f"{one}/del/budget").words
-    assert "Avsiktsförklaring" in client.get(f"{one}/bilagor").words
-    words = client.get(f"{one}/kontroll").words
+    assert "Löner" in client.get(f"{url}/del/budget").words
+    assert "Avsiktsförklaring" in client.get(f"{url}/bilagor").words
+    words = client.get(f"{url}/kontroll").words
     assert "Gör ett val under ”Vilka har ni frågat?”." in words
     assert "Lägg till bilagan ”Avsiktsförklaring”." in words
 
     # What has been begun keeps the questions that it had.
-    change(office, f"{questions}/need", **{"own-0-label": "Vem har ni frågat?"})
-    assert "Vilka har ni frågat?" in client.get(f"{one}/del/need").words
-    again = begun(client, db_session, call)
+    submit_form(office, f"{questions_url}/need", **{"own-0-label": "Vem har ni frågat?"})
+    assert "Vilka har ni frågat?" in client.get(f"{url}/del/need").words
+    again = start_application(client, db_session, call)
     assert "Vem har ni frågat?" in client.get(f"/ansokningar/{again.id}/del/need").words
 
     terms = build_default_terms(db_session, application)
     assert terms.terms == "Medlen betalas ut i efterskott."
 
 
-def test_a_third_takes_ideas_that_become_applications(
+def test_idea_can_be_expanded_into_full_application(
     client, office, db_session, fatima, world, outbox
 ):
     create_meeting(db_session, world, held_on=date(2017, 5, 19))
-    call = written(office, db_session, "idea")
-    idea = begun(client, db_session, call)
-    one = f"/ansokningar/{idea.id}"
-    answer(
+    call = create_published_call(office, db_session, "idea")
+    idea = start_application(client, db_session, call)
+    url = f"/ansokningar/{idea.id}"
+    save_sample_answers(
         db_session,
         idea,
         budget={"periods": [], "costs": [], "financing": [], "applied": {"2017": 500_000}},
     )
-    form = client.get(f"{one}/skicka-in").form()
-    assert client.post(f"{one}/skicka-in", data={**form, "confirmed": "y"}).status_code == 303
+    form = client.get(f"{url}/skicka-in").form()
+    assert client.post(f"{url}/skicka-in", data={**form, "confirmed": "y"}).status_code == 303
     number = idea.case.number
-    assert "väntas tas upp" not in client.get(one).words
-    assert "Ansökan gäller en idé" in office.get(one).words
+    assert "väntas tas upp" not in client.get(url).words
+    assert "Ansökan gäller en idé" in office.get(url).words
 
-    change(office, f"{one}/hela-ansokan", asks="whole")
-    assert "Ansökan gäller en idé" not in office.get(one).words
+    submit_form(office, f"{url}/hela-ansokan", asks="whole")
+    assert "Ansökan gäller en idé" not in office.get(url).words
     assert outbox()[-1].heading.startswith("Skriv hela ansökan")
     assert "låst" not in outbox()[-1].body
-    client.get(one)
-    need = client.get(f"{one}/del/need")
+    client.get(url)
+    need = client.get(f"{url}/del/need")
     assert "Analys" in need.words
     assert full_answers()["need"]["need"][:40] in need.words
-    assert "Risker" in client.get(f"{one}/komplettering/1").words
-    change(client, f"{one}/bilagor", file=(BytesIO(PDF), "plan.pdf"))
+    assert "Risker" in client.get(f"{url}/komplettering/1").words
+    submit_form(client, f"{url}/bilagor", file=(BytesIO(PDF), "plan.pdf"))
 
     # Taken back, it is the idea that it was.
-    office.post(f"{one}/komplettering/1/ta-tillbaka")
-    assert "Ansökan gäller en idé" in office.get(one).words
-    assert 'id="del-risks"' not in office.get(one).text
+    office.post(f"{url}/komplettering/1/ta-tillbaka")
+    assert "Ansökan gäller en idé" in office.get(url).words
+    assert 'id="del-risks"' not in office.get(url).text
 
-    change(office, f"{one}/hela-ansokan", asks="whole")
-    answer_again(db_session, idea)
-    assert client.post(f"{one}/komplettering/2/svara").status_code == 303
-    words = office.get(f"{one}/skillnad/2").words
+    submit_form(office, f"{url}/hela-ansokan", asks="whole")
+    save_full_answers(db_session, idea)
+    assert client.post(f"{url}/komplettering/2/svara").status_code == 303
+    words = office.get(f"{url}/skillnad/2").words
     assert "Analys" in words
     assert idea.case.number == number
     sent = queries.list_submissions(db_session, idea.id)
-    assert [found.form.start for found in sent] == [Start.WHOLE, Start.IDEA]
+    assert [submission.form.start for submission in sent] == [Start.WHOLE, Start.IDEA]
 
 
-def answer_again(session, application):
+def save_full_answers(session, application):
     actor = Actor(1, queries.list_collaborators(session, application.id)[0].person_id, "Fatima")
     for key, content in full_answers().items():
         row = queries.find_section_row(session, application.id, key)
@@ -225,10 +226,10 @@ def answer_again(session, application):
         )
 
 
-def test_what_came_by_mail_is_the_application_itself(office, db_session, world):
-    change(office, "/ansokningar/ny", kind="new", as_file="y")
+def test_application_received_as_file_becomes_the_board_paper(office, db_session, world):
+    submit_form(office, "/ansokningar/ny", kind="new", as_file="y")
     application = db_session.scalars(select(Application)).one()
-    one = f"/ansokningar/{application.id}"
+    url = f"/ansokningar/{application.id}"
     actor = Actor(1, world.director.person_id, "Helena")
     sample = full_answers()
     for page in list_sections(application.form):
@@ -242,35 +243,36 @@ def test_what_came_by_mail_is_the_application_itself(office, db_session, world):
             version=0,
             content=content,
         )
-    form = office.get(f"{one}/skicka-in").form()
+    form = office.get(f"{url}/skicka-in").form()
     scan = (BytesIO(PDF), "ansokan.pdf")
     sent = {**form, "received_on": "2017-02-14", "confirmed": "y", "scan": scan}
-    answered = office.post(f"{one}/skicka-in", data=sent, content_type="multipart/form-data")
+    answered = office.post(f"{url}/skicka-in", data=sent, content_type="multipart/form-data")
     assert answered.status_code == 303, answered.words
-    assert "Ansökan så som den kom in" in office.get(one).words
+    assert "Ansökan så som den kom in" in office.get(url).words
     _cover, itself = list_application_papers(db_session, application)
     assert itself.title.startswith("Ansökan så som den kom in")
 
 
-def test_a_form_of_ones_own_goes_along_in_the_json_file(client, office, db_session, fatima):
-    call = written(office, db_session, "short")
+def test_custom_form_survives_json_export_and_import(client, office, db_session, fatima):
+    call = create_published_call(office, db_session, "short")
     questions = f"{ALL}/{call.id}/fragor/more"
-    own = {"own-0-label": "Hur hörde ni talas om oss?", "own-0-sort": "line"}
-    change(office, questions, **own)
-    application = begun(client, db_session, call)
+    custom_question = {"own-0-label": "Hur hörde ni talas om oss?", "own-0-sort": "line"}
+    submit_form(office, questions, **custom_question)
+    application = start_application(client, db_session, call)
     name = application.form.list_custom_questions("more")[0].name
-    answer(db_session, application, more={name: "På webben"}, budget={"financing": []})
+    save_sample_answers(db_session, application, more={name: "På webben"}, budget={"financing": []})
     db_session.commit()
 
     content = export_application(db_session, application.name)
 
     assert json.loads(content)["version"] == 2
-    made = import_application(db_session, actor=None, content=content)
-    assert made.form == application.form
-    found = {
-        one.key: one for one in format_answers(made.form, queries.get_answers(db_session, made.id))
+    imported = import_application(db_session, actor=None, content=content)
+    assert imported.form == application.form
+    sections_by_key = {
+        section.key: section
+        for section in format_answers(imported.form, queries.get_answers(db_session, imported.id))
     }
-    assert found["more"].answers[0].words == "På webben"
+    assert sections_by_key["more"].answers[0].words == "På webben"
 
 
 @pytest.mark.parametrize(
@@ -292,7 +294,7 @@ def test_a_question_that_cannot_be_asked_is_refused(office, db_session, rows, wo
 def test_the_questions_of_the_budget_can_be_changed(office, db_session):
     address = f"{ALL}/{open_call(db_session).id}/fragor/budget"
 
-    change(office, address, ask_financing="off")
+    submit_form(office, address, ask_financing="off")
 
     assert office.get(address).form()["ask_financing"] == "off"
 
@@ -311,7 +313,7 @@ def test_two_who_change_the_same_question_see_both(office, new_client, sign_in, 
 def test_another_ready_form_takes_the_place_of_the_questions(office, db_session):
     call = open_call(db_session)
     questions = f"{ALL}/{call.id}/fragor"
-    change(office, questions, f"{questions}/borja-om", start="idea")
+    submit_form(office, questions, f"{questions}/borja-om", start="idea")
     assert call.form.start is Start.IDEA
     assert office.post(f"{questions}/borja-om", data={"start": ""}).status_code == 422
     assert office.get(f"{questions}/nonsens").status_code == 404
@@ -325,24 +327,27 @@ def test_an_application_from_before_opens_as_it_was(client, db_session, fatima):
 
 
 def test_an_idea_is_asked_for_a_required_attachment(client, office, db_session, fatima):
-    idea = begun(client, db_session, written(office, db_session, "idea"))
-    one, asks = f"/ansokningar/{idea.id}", str(written(office, db_session, "short").id)
-    change(office, f"{ALL}/{asks}/fragor/files", **{"own-0-label": "Stadgar"})
-    answer(db_session, idea)
-    change(client, f"{one}/skicka-in", confirmed="y")
-    form = {**office.get(f"{one}/hela-ansokan").form(), "asks": asks}
-    assert office.post(f"{one}/hela-ansokan", data=form).status_code == 303
-    assert office.post(f"{one}/hela-ansokan", data=form).status_code == 422
+    idea = start_application(client, db_session, create_published_call(office, db_session, "idea"))
+    url, asks = (
+        f"/ansokningar/{idea.id}",
+        str(create_published_call(office, db_session, "short").id),
+    )
+    submit_form(office, f"{ALL}/{asks}/fragor/files", **{"own-0-label": "Stadgar"})
+    save_sample_answers(db_session, idea)
+    submit_form(client, f"{url}/skicka-in", confirmed="y")
+    form = {**office.get(f"{url}/hela-ansokan").form(), "asks": asks}
+    assert office.post(f"{url}/hela-ansokan", data=form).status_code == 303
+    assert office.post(f"{url}/hela-ansokan", data=form).status_code == 422
 
-    assert "Lägg till bilagan ”Stadgar”." in client.get(f"{one}/komplettering/1").words
+    assert "Lägg till bilagan ”Stadgar”." in client.get(f"{url}/komplettering/1").words
     assert "attachment" in {lack.code for lack in list_problems(db_session, idea, {})}
-    change(client, f"{one}/bilagor", wanted="Stadgar", file=(BytesIO(PDF), "vår.pdf"))
+    submit_form(client, f"{url}/bilagor", wanted="Stadgar", file=(BytesIO(PDF), "vår.pdf"))
     assert "attachment" not in {lack.code for lack in list_problems(db_session, idea, {})}
 
 
 def test_a_form_saved_as_it_is_or_wrongly_stays_as_it_is(office, db_session, world):
     call = open_call(db_session)
-    change(office, f"{ALL}/{call.id}/fragor")
+    submit_form(office, f"{ALL}/{call.id}/fragor")
     assert "ändrade delar" not in office.get(f"{ALL}/{call.id}").words
     with pytest.raises(AnswersRefused):
         change_form(
@@ -356,8 +361,8 @@ def test_a_form_saved_as_it_is_or_wrongly_stays_as_it_is(office, db_session, wor
         )
 
 
-def test_a_call_asks_as_an_earlier_one_and_takes_paper_after_its_last_day(office, db_session):
-    first = written(office, db_session, "short")
-    assert written(office, db_session, str(first.id)).form == first.form
+def test_call_can_copy_earlier_form_and_accepts_paper_after_deadline(office, db_session):
+    first = create_published_call(office, db_session, "short")
+    assert create_published_call(office, db_session, str(first.id)).form == first.form
     first.closes_on = date(2017, 2, 14)
-    assert begun(office, db_session, first).call == first
+    assert start_application(office, db_session, first).call == first

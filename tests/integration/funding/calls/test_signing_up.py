@@ -19,7 +19,7 @@ from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from tests.factories.people import PASSWORD, create_world
 
-ASKED = {"given_name": "Fatima", "family_name": "Hadad", "email": "Fatima@Medlefors.example"}
+SIGN_UP_FORM = {"given_name": "Fatima", "family_name": "Hadad", "email": "Fatima@Medlefors.example"}
 _LINK = re.compile(r"https?://[^/\s]+(/sok-medel/borja/\S+)")
 
 
@@ -30,7 +30,7 @@ def world(db_session, clock):
 
 @pytest.fixture
 def call(db_session, world):
-    found = Call(
+    published_call = Call(
         title="Insatser 2017",
         text="Insatser för unga.\n- Vi vill ha fler försök.",
         criteria="Samverkan väger tungt.",
@@ -39,21 +39,21 @@ def call(db_session, world):
         open_to_all=True,
         published_at=kernel_clock.now(),
     )
-    db_session.add(found)
+    db_session.add(published_call)
     db_session.flush()
-    return found
+    return published_call
 
 
-def ask(client, call, **changes):
-    address = f"/sok-medel/{call.id}/ansok"
-    client.get(address)
-    return client.post(address, data={**ASKED, **changes})
+def request_sign_up(client, call, **changes):
+    url = f"/sok-medel/{call.id}/ansok"
+    client.get(url)
+    return client.post(url, data={**SIGN_UP_FORM, **changes})
 
 
-def link_in(mail):
-    found = _LINK.search(mail.body)
-    assert found, mail.body
-    return found[1]
+def extract_sign_up_link(mail):
+    match = _LINK.search(mail.body)
+    assert match, mail.body
+    return match[1]
 
 
 class TestPublicPages:
@@ -93,26 +93,26 @@ class TestPublicPages:
         db_session.flush()
         assert words in client.get(f"/sok-medel/{call.id}").words
         assert "tar inte emot ansökningar nu" in client.get(f"/sok-medel/{call.id}/ansok").words
-        assert ask(client, call).status_code == 422
+        assert request_sign_up(client, call).status_code == 422
         assert outbox() == []
 
 
 class TestTheLink:
-    def test_from_a_name_to_a_draft(self, client, db_session, call, outbox):
-        assert ask(client, call).headers["Location"] == f"/sok-medel/{call.id}/brevet"
+    def test_sign_up_link_creates_login_and_draft(self, client, db_session, call, outbox):
+        assert request_sign_up(client, call).headers["Location"] == f"/sok-medel/{call.id}/brevet"
         assert client.get(f"/sok-medel/{call.id}/brevet").heading == "Kontrollera din e-post"
         (mail,) = outbox()
         assert mail.recipient == "fatima@medlefors.example"
         assert db_session.scalar(select(User).where(User.email == mail.recipient)) is None
 
-        path = link_in(mail)
+        path = extract_sign_up_link(mail)
         page = client.get(path)
         assert "Välkommen, Fatima Hadad" in page.words
         assert db_session.scalar(select(func.count()).select_from(Application)) == 0
 
-        gone_on = client.post(path)
-        assert gone_on.status_code == 303
-        assert gone_on.headers["Location"].startswith("/inbjudan/")
+        response = client.post(path)
+        assert response.status_code == 303
+        assert response.headers["Location"].startswith("/inbjudan/")
         (application,) = db_session.scalars(select(Application))
         assert application.call_id == call.id
         (member,) = db_session.scalars(select(Collaborator))
@@ -120,16 +120,18 @@ class TestTheLink:
         seats = organisation.get_person_roles(db_session, member.person_id, kernel_clock.today())
         assert seats == {(Role.APPLICANT, None)}
 
-        chosen = client.get(gone_on.headers["Location"]).form()
-        chosen |= {"password": PASSWORD, "again": PASSWORD}
-        draft = client.post(gone_on.headers["Location"], data=chosen).headers["Location"]
-        assert draft == f"/ansokningar/{application.id}"
-        assert client.get(draft).status_code == 200
+        password_form = client.get(response.headers["Location"]).form()
+        password_form |= {"password": PASSWORD, "again": PASSWORD}
+        draft_url = client.post(response.headers["Location"], data=password_form).headers[
+            "Location"
+        ]
+        assert draft_url == f"/ansokningar/{application.id}"
+        assert client.get(draft_url).status_code == 200
 
     def test_it_can_be_used_once(self, client, db_session, call, outbox):
-        ask(client, call)
-        ask(client, call)
-        older, path = map(link_in, outbox())
+        request_sign_up(client, call)
+        request_sign_up(client, call)
+        older, path = map(extract_sign_up_link, outbox())
         client.post(path)
         for again in (client.get(path), client.post(path), client.post(older)):
             assert again.status_code == 410
@@ -137,9 +139,9 @@ class TestTheLink:
         assert db_session.scalar(select(func.count()).select_from(Application)) == 1
 
     def test_it_lapses_after_a_week(self, client, call, outbox, clock):
-        ask(client, call)
+        request_sign_up(client, call)
         clock.move(days=8)
-        page = client.get(link_in(outbox()[0]))
+        page = client.get(extract_sign_up_link(outbox()[0]))
         assert page.status_code == 410
         assert "Länken har gått ut" in page.words
 
@@ -149,40 +151,40 @@ class TestTheLink:
         assert "Länken är inte giltig" in page.words
 
     def test_the_call_may_have_closed_in_the_meantime(self, client, db_session, call, outbox):
-        ask(client, call)
+        request_sign_up(client, call)
         call.closes_on = date(2017, 2, 14)
         db_session.flush()
-        page = client.post(link_in(outbox()[0]))
+        page = client.post(extract_sign_up_link(outbox()[0]))
         assert page.status_code == 410
         assert "tar inte emot ansökningar nu" in page.words
 
     def test_somebody_who_has_got_a_login_since_logs_in(
         self, client, db_session, world, call, outbox
     ):
-        ask(client, call)
-        world.auditor.email = ASKED["email"].lower()
+        request_sign_up(client, call)
+        world.auditor.email = SIGN_UP_FORM["email"].lower()
         db_session.flush()
-        answer = client.post(link_in(outbox()[0]))
+        answer = client.post(extract_sign_up_link(outbox()[0]))
         (application,) = db_session.scalars(select(Application))
         assert answer.headers["Location"] == f"/ansokningar/{application.id}"
         (member,) = db_session.scalars(select(Collaborator))
         assert member.person_id == world.auditor.person_id
 
     def test_only_a_hash_of_the_token_is_kept(self, client, db_session, call, outbox):
-        ask(client, call)
-        token = link_in(outbox()[0]).rpartition("/")[2]
+        request_sign_up(client, call)
+        token = extract_sign_up_link(outbox()[0]).rpartition("/")[2]
         (row,) = db_session.scalars(select(SignUp))
         assert token not in {row.token_hash, row.email, row.given_name}
         assert len(row.token_hash) == 64
 
 
-class TestNothingIsGivenAway:
-    def test_a_known_address_gets_the_same_answer_and_another_letter(
+class TestAccountsAreNotDisclosed:
+    def test_known_address_gets_same_response_but_different_email(
         self, client, db_session, world, call, outbox
     ):
-        unknown = ask(client, call)
-        known = ask(client, call, email=world.director.email)
-        assert known.headers["Location"] == unknown.headers["Location"]
+        unknown_response = request_sign_up(client, call)
+        known_response = request_sign_up(client, call, email=world.director.email)
+        assert known_response.headers["Location"] == unknown_response.headers["Location"]
         mail = outbox()[1]
         assert "Du har redan ett konto" in mail.body
         assert f"/ansokningar/ny?utlysning={call.id}" in mail.body
@@ -193,40 +195,38 @@ class TestNothingIsGivenAway:
     ):
         world.director.closed_at = kernel_clock.now()
         db_session.flush()
-        answer = ask(client, call, email=world.director.email)
+        answer = request_sign_up(client, call, email=world.director.email)
         assert answer.status_code == 303
         assert outbox() == []
         assert db_session.scalar(select(func.count()).select_from(Invitation)) == 0
 
-    def test_the_same_address_gets_a_few_letters_an_hour_and_the_page_does_not_say(
-        self, client, call, outbox, clock
-    ):
+    def test_emails_per_address_are_silently_rate_limited(self, client, call, outbox, clock):
         for _ in range(SIGN_UPS_PER_EMAIL + 2):
-            assert ask(client, call).status_code == 303
+            assert request_sign_up(client, call).status_code == 303
         assert len(outbox()) == SIGN_UPS_PER_EMAIL
         clock.move(hours=2)
-        ask(client, call)
+        request_sign_up(client, call)
         assert len(outbox()) == SIGN_UPS_PER_EMAIL + 1
 
-    def test_one_place_cannot_ask_without_end(self, client, call, outbox):
+    def test_sign_ups_are_rate_limited_per_ip_address(self, client, call, outbox):
         for number in range(SIGN_UPS_PER_ADDRESS):
-            ask(client, call, email=f"person{number}@medlefors.example")
-        page = ask(client, call, email="en.till@medlefors.example")
+            request_sign_up(client, call, email=f"person{number}@medlefors.example")
+        page = request_sign_up(client, call, email="en.till@medlefors.example")
         assert page.status_code == 429
         assert "Vänta en timme" in page.words
         assert len(outbox()) == SIGN_UPS_PER_ADDRESS
 
-    def test_questions_that_nobody_went_on_with_are_removed(self, client, db_session, call, clock):
-        ask(client, call)
+    def test_abandoned_sign_ups_are_deleted(self, client, db_session, call, clock):
+        request_sign_up(client, call)
         clock.move(days=40)
         call.closes_on = None
-        ask(client, call, email="ny@medlefors.example")
+        request_sign_up(client, call, email="ny@medlefors.example")
         sign_ups.delete_old_sign_ups(db_session)
         assert db_session.scalars(select(SignUp.email)).all() == ["ny@medlefors.example"]
 
 
-def test_what_is_missing_stands_beside_the_field(client, db_session, call):
-    page = ask(client, call, email="fatima", family_name="")
+def test_invalid_sign_up_shows_field_errors(client, db_session, call):
+    page = request_sign_up(client, call, email="fatima", family_name="")
     assert page.status_code == 422
     assert "Fyll i efternamnet." in page.words
     assert "Skriv e-postadressen med @" in page.words
@@ -243,6 +243,6 @@ def test_what_is_missing_stands_beside_the_field(client, db_session, call):
     ],
 )
 def test_the_database_refuses_what_goes_around_the_service(client, db_session, call, change):
-    ask(client, call)
+    request_sign_up(client, call)
     with pytest.raises(IntegrityError), db_session.begin_nested():
         db_session.execute(text(change))

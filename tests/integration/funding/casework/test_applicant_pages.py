@@ -65,8 +65,8 @@ class TestOwnPage:
     def test_rule_dec_the_applicant_sees_no_decision_before_the_paragraph_is_attested(
         self, client, db_session, fatima, world
     ):
-        application = board.ready(db_session, world, applicant=fatima)
-        board.placed(db_session, world, application)
+        application = board.create_ready_application(db_session, world, applicant=fatima)
+        board.place_on_agenda(db_session, world, application)
         page = self.page(client, application)
         assert "Väntar på beslut" in page.words
         for word in ("evilja", "vslag", "vslå", "förslag"):
@@ -80,7 +80,7 @@ class TestOwnPage:
             (ApplicationOutcome.REJECTED, "att avslå er ansökan."),
         ],
     )
-    def test_the_decision_is_told_when_it_is_made(self, client, db_session, fatima, outcome, words):
+    def test_decision_is_shown_once_made(self, client, db_session, fatima, outcome, words):
         application = create_application(
             db_session, applicant=fatima, state=ApplicationState.DECIDED, outcome=outcome
         )
@@ -119,7 +119,7 @@ class TestOwnPage:
         address = f"/ansokningar/{application.id}/overenskommelse/las"
         assert client.get(address).status_code == 404
 
-    def test_letters_are_shown_once_though_several_got_them(self, client, db_session, fatima):
+    def test_email_sent_to_several_recipients_is_shown_once(self, client, db_session, fatima):
         application = create_application(
             db_session, applicant=fatima, state=ApplicationState.SUBMITTED
         )

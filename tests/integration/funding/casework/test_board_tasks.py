@@ -22,20 +22,20 @@ def world(db_session, clock):
     return create_world(db_session)
 
 
-def _texts(app, session, actor, of=list_post_decision_tasks) -> list[str]:
+def _list_task_texts(app, session, actor, task_provider=list_post_decision_tasks) -> list[str]:
     with app.test_request_context():
-        return [task.text for task in of(session, actor, kernel_clock.today())]
+        return [task.text for task in task_provider(session, actor, kernel_clock.today())]
 
 
-def test_each_step_before_the_board_waits_in_turn(app, db_session, world):
+def test_office_gets_one_task_per_step_before_board(app, db_session, world):
     def texts() -> list[str]:
-        return _texts(app, db_session, cycle.office(world), list_handling_tasks)
+        return _list_task_texts(app, db_session, cycle.office(world), list_handling_tasks)
 
-    application = board.ready(db_session, world)
+    application = board.create_ready_application(db_session, world)
     assert texts() == ["Skriv förslag till beslut om ansökan Vägen vidare"]
     board.propose(db_session, world, application)
     assert texts() == ["Lägg ansökan Vägen vidare på dagordningen"]
-    board.placed(db_session, world, application)
+    board.place_on_agenda(db_session, world, application)
     create_application(db_session)  # an applicant's own draft
     assert texts() == []
     create_application(db_session, answers={}, on_paper=True)
@@ -46,29 +46,35 @@ def test_each_step_before_the_board_waits_in_turn(app, db_session, world):
     }
 
 
-def test_each_step_after_the_board_waits_in_turn(app, db_session, world):
+def test_office_gets_tasks_for_each_step_after_board(app, db_session, world):
     actor = cycle.office(world)
-    application = board.ready(db_session, world)
-    assert _texts(app, db_session, actor) == []
-    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
+    application = board.create_ready_application(db_session, world)
+    assert _list_task_texts(app, db_session, actor) == []
+    meeting = board.summon_and_open(
+        db_session, world, board.place_on_agenda(db_session, world, application)
+    )
     earlier_release.attest_as_text(db_session, world, meeting, application.case_id, ["bevilja"])
-    (text,) = _texts(app, db_session, actor)
+    (text,) = _list_task_texts(app, db_session, actor)
     assert text.startswith("Ange beslutet i § ")
-    grant = board.ruling(db_session, application)
+    grant = board.build_ruling(db_session, application)
     decisions.state_and_confirm(db_session, world, application.case_id, grant)
-    assert _texts(app, db_session, actor) == [
+    assert _list_task_texts(app, db_session, actor) == [
         "Skicka beslutsmeddelandet om Vägen vidare",
         "Skriv överenskommelsen om Vägen vidare",
     ]
     letters.send_letter(db_session, actor=actor, application_id=application.id)
     services.begin_agreement(db_session, actor=actor, application_id=application.id)
-    assert _texts(app, db_session, actor) == ["Skriv överenskommelsen om Vägen vidare"]  # a draft
-    assert _texts(app, db_session, world.actor(world.chair, Role.CHAIR)) == []
+    assert _list_task_texts(app, db_session, actor) == [
+        "Skriv överenskommelsen om Vägen vidare"
+    ]  # a draft
+    assert _list_task_texts(app, db_session, world.actor(world.chair, Role.CHAIR)) == []
 
 
 def test_what_is_rejected_needs_a_letter_and_no_agreement(app, db_session, world):
-    board.decided(db_session, world, DecisionKind.REJECT, reasons="Medel saknas.")
-    assert _texts(app, db_session, cycle.office(world)) == [
+    board.create_decided_application(
+        db_session, world, DecisionKind.REJECT, reasons="Medel saknas."
+    )
+    assert _list_task_texts(app, db_session, cycle.office(world)) == [
         "Skicka beslutsmeddelandet om Vägen vidare"
     ]
 
@@ -77,22 +83,22 @@ def test_what_is_rejected_needs_a_letter_and_no_agreement(app, db_session, world
     ("path", "most"),
     [("forslag", 16), ("dagordning", 19), ("beslut", 19), ("", 32)],
 )
-def test_the_pages_take_as_many_statements_whatever_lies_around(
+def test_query_count_does_not_grow_with_other_applications(
     new_client, sign_in, db_session, world, counting, path, most
 ):
-    application = board.ready(db_session, world)
-    board.placed(db_session, world, application)
+    application = board.create_ready_application(db_session, world)
+    board.place_on_agenda(db_session, world, application)
     office = new_client()
     sign_in(office, world.director)
-    address = f"/ansokningar/{application.id}/{path}".rstrip("/")
-    office.get(address)
+    url = f"/ansokningar/{application.id}/{path}".rstrip("/")
+    office.get(url)
     with counting() as alone:
-        office.get(address)
+        office.get(url)
     for _ in range(3):
-        board.ready(db_session, world, reserved=True)
+        board.create_ready_application(db_session, world, reserved=True)
     create_meeting(db_session, world, held_on=kernel_clock.today().replace(month=6))
     db_session.commit()
     with counting() as among_others:
-        office.get(address)
+        office.get(url)
     assert len(among_others) == len(alone)
     assert len(alone) <= most

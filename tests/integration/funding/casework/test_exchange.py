@@ -39,7 +39,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.text.json_files import ImportRefused
 from tests.factories.applications import VAGEN_VIDARE, create_application
 from tests.factories.people import create_person, create_world
-from tests.integration.meetings.minutes.exchange_help import changed, emptied
+from tests.integration.meetings.minutes.exchange_help import modify_export, reset_database
 
 SCHEMA = ROOT / "docs/reference/application.schema.json"
 
@@ -50,12 +50,12 @@ def applicant(db_session):
     return create_person(db_session, "Fatima Hadad", email="fatima@klubba.example")
 
 
-def whole_story(session, applicant: Person):
+def create_application_with_full_history(session, applicant: Person):
     """Create a decided application with files, comments, preparation and agreement."""
     call = Call(title="Medel 2017", opens_on=date(2016, 12, 1), open_to_all=True)
     session.add(call)
     session.flush()
-    made = create_application(
+    application = create_application(
         session,
         applicant=applicant,
         state=ApplicationState.DECIDED,
@@ -67,14 +67,14 @@ def whole_story(session, applicant: Person):
     session.add_all(
         [
             ApplicationFile(
-                application_id=made.id,
+                application_id=application.id,
                 title="Samarbetsavtal",
                 file_version_id=file_id,
                 added_at=now,
                 added_by="Fatima Hadad",
             ),
             SectionComment(
-                application_id=made.id,
+                application_id=application.id,
                 key="goals",
                 text="Ska målet gälla alla?",
                 person_id=applicant.id,
@@ -82,7 +82,7 @@ def whole_story(session, applicant: Person):
                 written_at=now,
             ),
             CompletionRequest(
-                application_id=made.id,
+                application_id=application.id,
                 number=1,
                 state=CompletionState.ANSWERED,
                 due_on=date(2017, 1, 20),
@@ -95,13 +95,13 @@ def whole_story(session, applicant: Person):
             ),
         ]
     )
-    prepare(session, made.id, file_id, now)
-    agree(session, made.id, file_id)
+    add_closed_preparation(session, application.id, file_id, now)
+    add_letter_and_signed_agreement(session, application.id, file_id)
     session.flush()
-    return made
+    return application
 
 
-def prepare(session, application_id: int, file_id: int, now: datetime) -> None:
+def add_closed_preparation(session, application_id: int, file_id: int, now: datetime) -> None:
     """Add a closed preparation round with one opinion and one recusal."""
     body = session.scalar(select(Body).where(Body.kind != "board"))
     if body is None:
@@ -144,7 +144,7 @@ def prepare(session, application_id: int, file_id: int, now: datetime) -> None:
     )
 
 
-def agree(session, application_id: int, file_id: int) -> None:
+def add_letter_and_signed_agreement(session, application_id: int, file_id: int) -> None:
     """Add a decision letter and a signed agreement for the board's decision."""
     decision = session.scalar(
         select(ApplicationDecision).where(ApplicationDecision.record_id.is_not(None))
@@ -170,15 +170,15 @@ def agree(session, application_id: int, file_id: int) -> None:
     )
 
 
-def test_an_application_survives_the_move_byte_for_byte(
+def test_application_survives_export_and_import_byte_for_byte(
     app, db_session, shared_database, applicant
 ):
-    made = whole_story(db_session, applicant)
-    number = made.case.number
+    application = create_application_with_full_history(db_session, applicant)
+    number = application.case.number
     db_session.commit()
 
     first = exchange.export_application(db_session, number)
-    session = emptied(app, db_session, shared_database)
+    session = reset_database(app, db_session, shared_database)
     exchange.import_application(session, actor=None, content=first)
     session.commit()
     second = exchange.export_application(session, "Vägen vidare")
@@ -194,12 +194,12 @@ def test_an_application_survives_the_move_byte_for_byte(
     ]
 
 
-def test_a_draft_without_case_survives_the_move(app, db_session, shared_database, applicant):
+def test_draft_without_case_survives_export_and_import(app, db_session, shared_database, applicant):
     create_application(db_session, applicant=applicant)
     db_session.commit()
     first = exchange.export_application(db_session, "Vägen vidare")
 
-    session = emptied(app, db_session, shared_database)
+    session = reset_database(app, db_session, shared_database)
     exchange.import_application(session, actor=None, content=first)
     session.commit()
 
@@ -269,22 +269,24 @@ def test_a_draft_without_case_survives_the_move(app, db_session, shared_database
 def test_a_bad_file_is_refused_with_path_and_reason_and_nothing_is_imported(
     app, db_session, shared_database, applicant, change, problem
 ):
-    whole_story(db_session, applicant)
+    create_application_with_full_history(db_session, applicant)
     db_session.commit()
     content = exchange.export_application(db_session, "Vägen vidare")
-    session = emptied(app, db_session, shared_database)
+    session = reset_database(app, db_session, shared_database)
 
     with pytest.raises(ImportRefused) as refused:
-        exchange.import_application(session, actor=None, content=changed(content, change))
+        exchange.import_application(session, actor=None, content=modify_export(content, change))
     session.rollback()
 
-    assert any(str(one).startswith(problem) for one in refused.value.problems), refused.value
+    assert any(
+        str(reported_problem).startswith(problem) for reported_problem in refused.value.problems
+    ), refused.value
     with pytest.raises(NotFound):
         exchange.export_application(session, "Vägen vidare")
 
 
 def test_the_same_file_twice_is_refused(app, db_session, applicant):
-    whole_story(db_session, applicant)
+    create_application_with_full_history(db_session, applicant)
     db_session.commit()
     content = exchange.export_application(db_session, "Vägen vidare")
 

@@ -33,26 +33,27 @@ def world(db_session, clock):
     return create_world(db_session)
 
 
-def named(name: str, **more: object) -> dict[str, dict[str, object]]:
-    return full_answers(initiative={"name": name, **more})
+def answers_named(name: str, **initiative_answers: object) -> dict[str, dict[str, object]]:
+    return full_answers(initiative={"name": name, **initiative_answers})
 
 
-def seen(session, actor, wanted=None) -> list[str]:
+def list_visible_names(session, actor, filters=None) -> list[str]:
     return [
-        one.name for one in lists.list_applications(session, actor, wanted or ApplicationFilter())
+        application.name
+        for application in lists.list_applications(session, actor, filters or ApplicationFilter())
     ]
 
 
 def test_each_sees_the_applications_that_she_may_read(db_session, world, sign_in, client):
     group = create_body(db_session, "Prövningsgruppen", BodyKind.PREPARATORY)
     fatima = create_person(db_session, "Fatima Hadad")
-    create_application(db_session, applicant=fatima, answers=named("Utkastet"))
-    create_application(db_session, answers=named("På papper"), on_paper=True)
+    create_application(db_session, applicant=fatima, answers=answers_named("Utkastet"))
+    create_application(db_session, answers=answers_named("På papper"), on_paper=True)
     mine = create_application(
-        db_session, applicant=fatima, state=S.IN_PREPARATION, answers=named("I gruppen")
+        db_session, applicant=fatima, state=S.IN_PREPARATION, answers=answers_named("I gruppen")
     )
-    create_application(db_session, state=S.SUBMITTED, answers=named("Ny"))
-    create_application(db_session, state=S.ON_AGENDA, answers=named("På dagordningen"))
+    create_application(db_session, state=S.SUBMITTED, answers=answers_named("Ny"))
+    create_application(db_session, state=S.ON_AGENDA, answers=answers_named("På dagordningen"))
     db_session.add(
         Preparation(application_id=mine.id, number=1, body_id=group.id, assigned_at=now.now())
     )
@@ -63,24 +64,31 @@ def test_each_sees_the_applications_that_she_may_read(db_session, world, sign_in
     applicant = Actor(90, fatima.id, fatima.name, frozenset({(Role.APPLICANT, None)}))
     member = Actor(91, 91, "Lena Ahlmark", frozenset({(Role.MEMBER, group.id)}))
 
-    assert set(seen(db_session, office)) == {"På papper", "I gruppen", "Ny", "På dagordningen"}
-    assert set(seen(db_session, auditor)) == {"I gruppen", "Ny", "På dagordningen"}
-    assert seen(db_session, board) == ["På dagordningen"]
-    assert seen(db_session, member) == ["I gruppen"]
-    assert set(seen(db_session, applicant)) == {"Utkastet", "I gruppen"}
+    assert set(list_visible_names(db_session, office)) == {
+        "På papper",
+        "I gruppen",
+        "Ny",
+        "På dagordningen",
+    }
+    assert set(list_visible_names(db_session, auditor)) == {"I gruppen", "Ny", "På dagordningen"}
+    assert list_visible_names(db_session, board) == ["På dagordningen"]
+    assert list_visible_names(db_session, member) == ["I gruppen"]
+    assert set(list_visible_names(db_session, applicant)) == {"Utkastet", "I gruppen"}
 
 
-def test_the_list_is_narrowed_by_text_year_standing_kind_direction_and_kommun(db_session, world):
+def test_list_is_filtered_by_text_year_state_kind_direction_and_kommun(db_session, world):
     office = world.actor(world.director, Role.DIRECTOR)
-    create_application(db_session, state=S.SUBMITTED, answers=named("Åter i arbete"))
+    create_application(db_session, state=S.SUBMITTED, answers=answers_named("Åter i arbete"))
     create_application(
         db_session,
         state=S.DECIDED,
         outcome=ApplicationOutcome.REJECTED,
-        answers=named("Bron", kind="pre_study", direction="structural", municipalities=["Malå"]),
+        answers=answers_named(
+            "Bron", kind="pre_study", direction="structural", municipalities=["Malå"]
+        ),
     )
 
-    for wanted, names in [
+    for filters, names in [
         (ApplicationFilter(text="ÅTER"), ["Åter i arbete"]),
         (ApplicationFilter(text="2017/0002"), ["Bron"]),
         (ApplicationFilter(text="medlefors bron"), ["Bron"]),
@@ -93,13 +101,13 @@ def test_the_list_is_narrowed_by_text_year_standing_kind_direction_and_kommun(db
         (ApplicationFilter(direction="individual"), ["Åter i arbete"]),
         (ApplicationFilter(municipality="Malå"), ["Bron"]),
     ]:
-        assert seen(db_session, office, wanted) == names, wanted
+        assert list_visible_names(db_session, office, filters) == names, filters
     assert lists.list_submission_years(db_session) == (2017,)
     assert list(lists.list_municipalities(db_session)) == ["Malå", "Norsjö", "Skellefteå"]
 
 
 def test_the_page_shows_the_pipeline_the_table_and_the_filters(db_session, world, sign_in, client):
-    create_application(db_session, state=S.SUBMITTED, answers=named("Åter i arbete"))
+    create_application(db_session, state=S.SUBMITTED, answers=answers_named("Åter i arbete"))
     sign_in(client, Role.DIRECTOR)
 
     page = client.get("/ansokningar")
@@ -111,11 +119,9 @@ def test_the_page_shows_the_pipeline_the_table_and_the_filters(db_session, world
     assert "Inga ansökningar matchar urvalet" in narrowed.text
 
 
-def test_the_board_is_not_told_that_nothing_is_where_it_may_not_look(
-    db_session, world, sign_in, client
-):
-    create_application(db_session, state=S.SUBMITTED, answers=named("Åter i arbete"))
-    create_application(db_session, state=S.ON_AGENDA, answers=named("Bron"))
+def test_board_sees_no_empty_placeholder_for_hidden_stages(db_session, world, sign_in, client):
+    create_application(db_session, state=S.SUBMITTED, answers=answers_named("Åter i arbete"))
+    create_application(db_session, state=S.ON_AGENDA, answers=answers_named("Bron"))
     sign_in(client, Role.DIRECTOR)
     assert "Ingen just nu." in client.get("/ansokningar").words
     sign_in(client, Role.REGULAR)
@@ -162,9 +168,9 @@ def test_another_name_is_another_view(db_session, world):
         )
         db_session.flush()
 
-    kept = lists.list_saved_views(db_session, office.person_id)
+    views = lists.list_saved_views(db_session, office.person_id)
 
-    assert [(view.name, view.query) for view in kept] == [
+    assert [(view.name, view.query) for view in views] == [
         ("Alla nya", "text=Alla+nya"),
         ("Bron", "text=Bron"),
     ]
@@ -181,8 +187,8 @@ def test_nobody_removes_the_view_of_another(db_session, world, sign_in, client):
 
 
 def test_the_list_is_exported_as_it_is_narrowed(db_session, world, sign_in, client):
-    create_application(db_session, state=S.SUBMITTED, answers=named("=HYPERLINK(1)"))
-    create_application(db_session, state=S.DECIDED, answers=named("Bron", kind="pre_study"))
+    create_application(db_session, state=S.SUBMITTED, answers=answers_named("=HYPERLINK(1)"))
+    create_application(db_session, state=S.DECIDED, answers=answers_named("Bron", kind="pre_study"))
     sign_in(client, Role.DIRECTOR)
 
     workbook = client.get("/ansokningar/export.xlsx?kind=esf")
@@ -230,17 +236,17 @@ def test_the_charts_show_five_years_and_as_many_as_one_asks_for(
     clock.stop("2024-03-01T12:00")
     sign_in(client, Role.DIRECTOR)
 
-    five = client.get("/ansokningar/statistik?tid=femtio").text
-    ten = client.get("/ansokningar/statistik?tid=10").text
-    every = client.get("/ansokningar/statistik?tid=alla").text
+    five_years = client.get("/ansokningar/statistik?tid=femtio").text
+    ten_years = client.get("/ansokningar/statistik?tid=10").text
+    all_years = client.get("/ansokningar/statistik?tid=alla").text
 
-    assert "<caption>Kronor per kalenderår" in five
-    assert '<th scope="row">2019</th>' not in five
-    assert '<th scope="row">2020</th>' in five
-    assert "Per typ" not in five
-    assert '<th scope="row">2017</th>' in ten
-    assert "Kronor per typ bland ansökningar som kom in 2015 eller senare" in ten
-    assert "<caption>Kronor per typ</caption>" in every
+    assert "<caption>Kronor per kalenderår" in five_years
+    assert '<th scope="row">2019</th>' not in five_years
+    assert '<th scope="row">2020</th>' in five_years
+    assert "Per typ" not in five_years
+    assert '<th scope="row">2017</th>' in ten_years
+    assert "Kronor per typ bland ansökningar som kom in 2015 eller senare" in ten_years
+    assert "<caption>Kronor per typ</caption>" in all_years
 
 
 def test_before_the_first_application_the_pages_say_what_to_do(world, sign_in, client):
@@ -256,7 +262,7 @@ def test_the_list_costs_as_many_statements_however_many_there_are(
 ):
     for _ in range(count):
         clock.move(hours=1)
-        create_application(db_session, state=S.SUBMITTED, answers=named("En av många"))
+        create_application(db_session, state=S.SUBMITTED, answers=answers_named("En av många"))
     sign_in(client, Role.DIRECTOR)
     client.get("/ansokningar")
 
@@ -278,7 +284,10 @@ def test_the_pages_of_a_long_list_hold_each_application_once(db_session, world, 
     second = lists.list_applications(db_session, office, ApplicationFilter(), page=2)
 
     assert len(first) == lists.PAGE_SIZE + 1
-    assert len({one.id for one in [*first[: lists.PAGE_SIZE], *second]}) == lists.PAGE_SIZE + 5
+    assert (
+        len({application.id for application in [*first[: lists.PAGE_SIZE], *second]})
+        == lists.PAGE_SIZE + 5
+    )
     assert first[0].submitted_at - second[-1].submitted_at > timedelta(hours=50)
 
 

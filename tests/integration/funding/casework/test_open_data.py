@@ -29,7 +29,7 @@ def granted(db_session, clock):
     )
 
 
-def grants(client) -> list[dict[str, object]]:
+def fetch_grants(client) -> list[dict[str, object]]:
     return json.loads(client.get("/beviljade-insatser.json").data)["grants"]
 
 
@@ -65,11 +65,11 @@ def test_rule_dec_nothing_is_public_before_the_attested_decision_or_when_rejecte
     create_application(db_session, state=state, outcome=outcome or ApplicationOutcome.GRANTED)
 
     assert "Inget är beviljat ännu" in client.get("/beviljade-insatser").text
-    assert grants(client) == []
+    assert fetch_grants(client) == []
 
 
 def test_the_json_has_the_names_of_the_standard_and_no_persons(client, granted):
-    (grant,) = grants(client)
+    (grant,) = fetch_grants(client)
 
     assert grant["title"] == "Vägen vidare"
     assert (grant["amountAppliedFor"], grant["amountAwarded"]) == (600_000, 300_000)
@@ -104,21 +104,21 @@ def test_ore_are_kept_in_the_open_data(db_session, client):
         answers=full_answers(budget=budget),
     )
 
-    assert grants(client)[0]["amountAwarded"] == 12_345.6
+    assert fetch_grants(client)[0]["amountAwarded"] == 12_345.6
 
 
-def test_rule_o2_a_marked_case_tells_neither_who_nor_what(db_session, client, granted):
+def test_rule_o2_confidential_case_hides_recipient_and_title(db_session, client, granted):
     mark = Confidentiality("25 kap. 1 § OSL", "Förbundet", now.today())
     register.mark_case(db_session, actor=None, case_id=granted.case_id, mark=mark)
     db_session.flush()
 
     page = client.get("/beviljade-insatser").text
-    (grant,) = grants(client)
+    (grant,) = fetch_grants(client)
 
     assert "Insats med sekretess" in page
-    for told in ("Vägen vidare", "Medlefors", "894701", "Skellefteå"):
-        assert told not in page
-        assert told not in json.dumps(grant, ensure_ascii=False)
+    for confidential_text in ("Vägen vidare", "Medlefors", "894701", "Skellefteå"):
+        assert confidential_text not in page
+        assert confidential_text not in json.dumps(grant, ensure_ascii=False)
     assert grant["amountAwarded"] == 300_000
 
 
@@ -135,4 +135,4 @@ def test_a_year_at_a_time_and_a_strange_year_shows_the_latest(db_session, client
     assert "Vägen vidare" in earlier
     assert "Steget fram" not in earlier
     assert "Steget fram" in client.get("/beviljade-insatser?ar=1999").text
-    assert len(grants(client)) == 2
+    assert len(fetch_grants(client)) == 2

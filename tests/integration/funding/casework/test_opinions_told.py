@@ -11,10 +11,10 @@ from tests.factories.people import create_body
 
 
 def test_opinions_open_with_the_decision(db_session, world, client, fatima, new_client):
-    made = create_application(db_session, state=ApplicationState.SUBMITTED, applicant=fatima)
+    application = create_application(db_session, state=ApplicationState.SUBMITTED, applicant=fatima)
     group = create_body(db_session, "Lokala samverkansgruppen", BodyKind.PREPARATORY)
     round_ = Preparation(
-        application_id=made.id, number=1, body_id=group.id, assigned_at=clock.now()
+        application_id=application.id, number=1, body_id=group.id, assigned_at=clock.now()
     )
     db_session.add(round_)
     db_session.flush()
@@ -30,13 +30,13 @@ def test_opinions_open_with_the_decision(db_session, world, client, fatima, new_
             given_by="Lena Ahlmark",
         )
     )
-    page = f"/ansokningar/{made.id}"
-    assert client.get(f"{page}/yttranden").status_code == 404
-    assert f"{page}/yttranden" not in client.get(page).text
+    url = f"/ansokningar/{application.id}"
+    assert client.get(f"{url}/yttranden").status_code == 404
+    assert f"{url}/yttranden" not in client.get(url).text
 
     decided = create_application(db_session, state=ApplicationState.DECIDED, applicant=fatima)
     round_.application_id = decided.id
-    page = f"/ansokningar/{decided.id}"
-    assert f"{page}/yttranden" in client.get(page).text
-    assert "Behovet är redan tillgodosett." in client.get(f"{page}/yttranden").words
-    assert new_client().get(f"{page}/yttranden").status_code == 303
+    url = f"/ansokningar/{decided.id}"
+    assert f"{url}/yttranden" in client.get(url).text
+    assert "Behovet är redan tillgodosett." in client.get(f"{url}/yttranden").words
+    assert new_client().get(f"{url}/yttranden").status_code == 303

@@ -28,11 +28,11 @@ from app.funding.figures.domain.exhibits import (
 from app.funding.figures.services import render_word
 from app.kernel.core.actor import Role
 from tests.factories.people import actor_for, create_association, create_login, create_person
-from tests.integration.documents.pdf.test_archival import faults
+from tests.integration.documents.pdf.test_archival import list_conformance_failures
 from tests.support import letterheads
 
 
-def table(caption: str, rows: int = 2, columns: int = 2) -> Table:
+def build_table(caption: str, rows: int = 2, columns: int = 2) -> Table:
     def cells(row: int) -> tuple[Cell, ...]:
         return tuple(Cell(f"{row + 10}\u00a0{at + 100}\u00a0000", row) for at in range(columns))
 
@@ -48,8 +48,8 @@ PAPER = WholeDocument(
     "Årsredovisning 2024",
     date(2025, 3, 21),
     (
-        Chapter("Berättelse", ("# Händelser\nText.", table("Alla insatser", rows=60))),
-        Chapter("Noter", (Chart(table("Not 1 Intäkter"), (0, 1), "Med summa."), ONLY_BARS)),
+        Chapter("Berättelse", ("# Händelser\nText.", build_table("Alla insatser", rows=60))),
+        Chapter("Noter", (Chart(build_table("Not 1 Intäkter"), (0, 1), "Med summa."), ONLY_BARS)),
     ),
     annexes=(Chapter("Indikatorer", ("Text.",)),),
     signers=(DocumentSigner("Karin Åström", "ordförande"),),
@@ -62,15 +62,15 @@ def session(db_session):
     return db_session
 
 
-def office(session):
+def create_office_actor(session):
     return actor_for(create_login(session, create_person(session)), (Role.DIRECTOR, None))
 
 
-def only(*parts) -> WholeDocument:
+def build_one_chapter_document(*parts) -> WholeDocument:
     return replace(PAPER, chapters=(Chapter("Enda", parts),), annexes=(), signers=())
 
 
-def part(content: bytes, name: str = "word/document.xml") -> str:
+def read_docx_part(content: bytes, name: str = "word/document.xml") -> str:
     return zipfile.ZipFile(BytesIO(content)).read(name).decode()
 
 
@@ -81,11 +81,11 @@ def test_the_same_paper_gives_the_same_bytes_later(session, clock):
     assert render_word(session, PAPER) == first
 
 
-def test_contents_and_notes_lead_to_places_that_are_there(session):
-    xml = part(render_word(session, PAPER))
+def test_contents_and_note_links_point_to_existing_bookmarks(session):
+    xml = read_docx_part(render_word(session, PAPER))
 
-    places = dict(re.findall(r'w:name="(_Toc\d+)"/><w:r><w:t [^>]*>([^<]*)', xml))
-    assert [places[one] for one in re.findall(r'w:anchor="(\w+)"', xml)] == [
+    bookmarks = dict(re.findall(r'w:name="(_Toc\d+)"/><w:r><w:t [^>]*>([^<]*)', xml))
+    assert [bookmarks[anchor] for anchor in re.findall(r'w:anchor="(\w+)"', xml)] == [
         *("Berättelse", "Händelser", "Noter", "Underskrifter", "Indikatorer"),
         *["Not 1 Intäkter"] * 2,
     ]
@@ -93,23 +93,23 @@ def test_contents_and_notes_lead_to_places_that_are_there(session):
 
 
 def test_a_table_too_wide_for_the_page_goes_on_in_another_and_loses_nothing(session):
-    wide = table("Alla år", columns=14)
+    wide = build_table("Alla år", columns=14)
 
-    file = docx.Document(BytesIO(render_word(session, only(wide))))
+    file = docx.Document(BytesIO(render_word(session, build_one_chapter_document(wide))))
 
-    sums = [[cell.text for cell in one.rows[-1].cells] for one in file.tables]
+    sums = [[cell.text for cell in word_table.rows[-1].cells] for word_table in file.tables]
     assert [row[0] for row in sums] == ["Summa"] * 3
     assert [text for row in sums for text in row[1:] if text] == [
-        one.text for one in wide.rows[-1].cells
+        cell.text for cell in wide.rows[-1].cells
     ]
-    assert max(sum(one.width.twips for one in piece.columns) for piece in file.tables) == 9070
+    assert max(sum(column.width.twips for column in piece.columns) for piece in file.tables) == 9070
 
 
 def test_a_number_is_printed_once_in_a_chart_or_in_a_table_with_bars(session):
-    with_sum = Chart(replace(ONLY_BARS.table, rows=(*BARS, table("").rows[-1])), (0,), "")
+    with_sum = Chart(replace(ONLY_BARS.table, rows=(*BARS, build_table("").rows[-1])), (0,), "")
 
-    charted = docx.Document(BytesIO(render_word(session, only(ONLY_BARS))))
-    tabled = docx.Document(BytesIO(render_word(session, only(with_sum))))
+    charted = docx.Document(BytesIO(render_word(session, build_one_chapter_document(ONLY_BARS))))
+    tabled = docx.Document(BytesIO(render_word(session, build_one_chapter_document(with_sum))))
 
     assert (len(charted.inline_shapes), len(charted.tables)) == (1, 0)
     assert (len(tabled.inline_shapes), len(tabled.tables)) == (0, 1)
@@ -118,24 +118,30 @@ def test_a_number_is_printed_once_in_a_chart_or_in_a_table_with_bars(session):
 
 
 def test_one_chapter_has_no_front_page_and_a_chart_of_nothing_is_its_table(session):
-    made = render_word(session, only(Chart(table("Tomt", rows=1), (0,), "Inget.")))
+    content = render_word(
+        session, build_one_chapter_document(Chart(build_table("Tomt", rows=1), (0,), "Inget."))
+    )
 
-    said = [one.text for one in docx.Document(BytesIO(made)).paragraphs if one.text]
-    assert said[1:] == ["Årsredovisning 2024", "Tomt"]
-    assert "<w:drawing>" not in part(made)
+    texts = [
+        paragraph.text for paragraph in docx.Document(BytesIO(content)).paragraphs if paragraph.text
+    ]
+    assert texts[1:] == ["Årsredovisning 2024", "Tomt"]
+    assert "<w:drawing>" not in read_docx_part(content)
 
 
 def test_a_template_restyled_in_swedish_word_gives_tables_charts_and_contents_their_look(session):
     file = docx.Document(BytesIO(file_services.read_disk_template(RAPPORT)))
     file.styles["Diagram"].font.color.rgb = RGBColor(0x7A, 0x1F, 0x3D)
     file.styles["toc 1"].style_id, file.styles["Tabellsumma"].style_id = "Innehll1", "a3"
-    upload = "rapport.docx", letterheads.saved(file)
-    file_services.upload_template(session, actor=office(session), kind=RAPPORT, file=upload)
+    upload = "rapport.docx", letterheads.to_docx_bytes(file)
+    file_services.upload_template(
+        session, actor=create_office_actor(session), kind=RAPPORT, file=upload
+    )
 
-    made = render_word(session, PAPER)
+    content = render_word(session, PAPER)
 
-    assert {"Innehll1", "a3"} <= set(re.findall(r'pStyle w:val="(\w+)"', part(made)))
-    assert "7A1F3D" in part(made, "word/charts/diagram1.xml")
+    assert {"Innehll1", "a3"} <= set(re.findall(r'pStyle w:val="(\w+)"', read_docx_part(content)))
+    assert "7A1F3D" in read_docx_part(content, "word/charts/diagram1.xml")
 
 
 @pytest.mark.libreoffice
@@ -145,24 +151,33 @@ def test_the_pdf_on_a_letterhead_has_the_right_pages_in_its_contents(session):
         "logotype": ("logga.png", letterheads.LOGOTYPE.read_bytes()),
         "letterhead": ("brev.docx", letterheads.WITH_TABLE.read_bytes()),
     }
-    file_services.upload_branding(session, actor=office(session), files=files)
+    file_services.upload_branding(session, actor=create_office_actor(session), files=files)
 
-    made = to_archival_pdf(render_word(session, PAPER))
+    content = to_archival_pdf(render_word(session, PAPER))
 
-    pages = [one.extract_text() for one in pypdf.PdfReader(BytesIO(made)).pages]
-    listed = {name: int(at) for name, at in re.findall(r"([^\W\d]+) ?\.{5,} ?(\d+)", pages[1])}
+    pages = [page.extract_text() for page in pypdf.PdfReader(BytesIO(content)).pages]
+    listed = {
+        name: int(page_number)
+        for name, page_number in re.findall(r"([^\W\d]+) ?\.{5,} ?(\d+)", pages[1])
+    }
     assert list(listed) == ["Berättelse", "Händelser", "Noter", "Underskrifter", "Indikatorer"]
-    assert all(name in pages[at - 1] for name, at in listed.items() if at > 2)
+    assert all(
+        name in pages[page_number - 1] for name, page_number in listed.items() if page_number > 2
+    )
     assert min(listed.values()) == 3
     assert all("År 2010" in text for text in pages if "Insats " in text)
-    assert faults(made) == []
-    with pikepdf.open(BytesIO(made)) as pdf:
-        said = [str(one.get("/Alt")) for one in pdf.objects if isinstance(one, pikepdf.Dictionary)]
-    assert "Staten gav mest. Antal. Staten: 8; Regionen: 4." in said
+    assert list_conformance_failures(content) == []
+    with pikepdf.open(BytesIO(content)) as pdf:
+        alt_texts = [
+            str(pdf_object.get("/Alt"))
+            for pdf_object in pdf.objects
+            if isinstance(pdf_object, pikepdf.Dictionary)
+        ]
+    assert "Staten gav mest. Antal. Staten: 8; Regionen: 4." in alt_texts
 
 
 def test_word_is_shown_no_dots_before_it_has_counted_pages(session):
-    xml = part(render_word(session, PAPER))
+    xml = read_docx_part(render_word(session, PAPER))
     in_word = re.sub(r"<mc:Fallback>.*?</mc:Fallback>", "", xml)
     assert ("PAGEREF" in xml, "PAGEREF" in in_word) == (True, False)
     assert not re.search(r"<w:tab/></w:r>(<[^>]*mc:[^>]*>)*</w:hyperlink>", in_word)

@@ -36,20 +36,22 @@ from app.kernel.core.errors import DomainError
 from app.kernel.text.json_files import ImportRefused
 from tests.factories import board
 from tests.factories.applications import full_answers
-from tests.factories.changes import KR, Story, asked, plain
+from tests.factories.changes import KR, Story, collapse_whitespace, create_pending_application
 from tests.factories.meetings import create_meeting
 
-FIRST = dict.fromkeys(range(2017, 2021), 150_000)
+ORIGINAL_KRONOR_BY_YEAR = dict.fromkeys(range(2017, 2021), 150_000)
 
 
 def word_text(response) -> str:
     body = Document(io.BytesIO(response.data)).element.body
-    return plain(" ".join(node.text or "" for node in body.iter() if node.tag.endswith("}t")))
+    return collapse_whitespace(
+        " ".join(node.text or "" for node in body.iter() if node.tag.endswith("}t"))
+    )
 
 
 @pytest.fixture
-def applied(db_session, clock, new_client, sign_in) -> Story:
-    return Story(db_session, clock, new_client, sign_in, asked, "2017-02-15")
+def undecided_story(db_session, clock, new_client, sign_in) -> Story:
+    return Story(db_session, clock, new_client, sign_in, create_pending_application, "2017-02-15")
 
 
 @pytest.fixture
@@ -63,14 +65,14 @@ KINDS = {
         {"ends_on": "2020-12-31"},
         "Tid 2017-04-03 – 2020-03-31 2017-04-03 – 2020-12-31",
         "det sammanlagda beviljade beloppet, 600 000 kr, är oförändrat",
-        FIRST,
+        ORIGINAL_KRONOR_BY_YEAR,
         ["2021-03-01"],
     ),
     "money": (
         {"amounts": {"ore_2018_1": "200 000 kr"}},
         "Beviljat sammanlagt 600 000 kr 650 000 kr (50 000 kr mer)",
         "bevilja Medlefors folkhögskola ytterligare högst 50 000 kr för insatsen Vägen vidare",
-        FIRST | {2018: 200_000},
+        ORIGINAL_KRONOR_BY_YEAR | {2018: 200_000},
         ["2020-05-30"],
     ),
     "years": (
@@ -88,7 +90,7 @@ KINDS = {
         {"amounts": {"ore_2018_1": "110 000", "text_2": "Tolk", "ore_2018_2": "40 000"}},
         "Tolk, 2018 0 kr 40 000 kr",
         "Medfinansiering 2018 från 150 000 kr till 110 000 kr och Tolk 2018 från 0 kr till 40 000",
-        FIRST,
+        ORIGINAL_KRONOR_BY_YEAR,
         ["2020-05-30"],
     ),
     "end": (
@@ -108,107 +110,117 @@ KINDS = {
 }
 
 
-def rows_of(page) -> list[str]:
-    return [plain(" ".join(row.itertext())) for row in page.tree.iter("tr")]
+def list_table_rows(page) -> list[str]:
+    return [collapse_whitespace(" ".join(row.itertext())) for row in page.tree.iter("tr")]
 
 
 @pytest.mark.parametrize("topic", KINDS)
-def test_rule_change_each_kind_is_told_everywhere_and_counted_once(story, topic, outbox):
+def test_rule_change_each_kind_is_shown_everywhere_and_counted_once(story, topic, outbox):
     """Rule CHANGE."""
-    typed, row, clause, kronor, final = KINDS[topic]
-    made = story.write(topic, **typed)
-    here, office = f"/ansokningar/{made.id}", story.office
+    form_values, row, clause, kronor, final = KINDS[topic]
+    change = story.write(topic, **form_values)
+    url, office = f"/ansokningar/{change.id}", story.office
     for part in ("", "/kontroll", "/skicka-in", "/forhandsgranska"):
-        assert row in rows_of(story.owner.get(here + part)), part
-    assert row in word_text(story.owner.get(f"{here}/forhandsgranska.docx"))
-    story.send(made)
-    board.propose(story.session, story.world, made)
+        assert row in list_table_rows(story.owner.get(url + part)), part
+    assert row in word_text(story.owner.get(f"{url}/forhandsgranska.docx"))
+    story.send(change)
+    board.propose(story.session, story.world, change)
     for part in ("", "/forslag"):
-        assert row in rows_of(office.get(here + part)), part
-    assert row in word_text(office.get(f"{here}/forslag/tjansteskrivelse"))
-    story.holds(FIRST)
+        assert row in list_table_rows(office.get(url + part)), part
+    assert row in word_text(office.get(f"{url}/forslag/tjansteskrivelse"))
+    story.holds(ORIGINAL_KRONOR_BY_YEAR)
 
-    assert clause in "\n".join(story.decide(made))
-    assert row in rows_of(office.get(f"/sammantraden/{story.meeting.held_on}/protokoll"))
-    agreement = story.agree(made)
+    assert clause in "\n".join(story.decide(change))
+    assert row in list_table_rows(office.get(f"/sammantraden/{story.meeting.held_on}/protokoll"))
+    agreement = story.agree(change)
 
     for part in ("/beslutsmeddelande", "/overenskommelse"):
-        assert row in rows_of(office.get(here + part)), part
-        assert row in word_text(office.get(f"{here}{part}/word")), part
+        assert row in list_table_rows(office.get(url + part)), part
+        assert row in word_text(office.get(f"{url}{part}/word")), part
     story.holds(kronor)
-    found = story.initiative
+    initiative = story.initiative
     assert [
-        str(r.due_on) for r in queries.list_initiative_report_days(story.session, found) if r.final
+        str(report.due_on)
+        for report in queries.list_initiative_report_days(story.session, initiative)
+        if report.final
     ] == final
-    assert all(found.starts_on <= one.due_on <= found.ends_on for one in agreement.payments)
+    assert all(
+        initiative.starts_on <= payment.due_on <= initiative.ends_on
+        for payment in agreement.payments
+    )
     cancelled = topic == "cancel"
-    assert (found.state == "cancelled") is cancelled
-    assert any("är inställd" in one.heading for one in outbox()) is cancelled
+    assert (initiative.state == "cancelled") is cancelled
+    assert any("är inställd" in email.heading for email in outbox()) is cancelled
     assert agreement.terms.count("Styrelsens villkor:") == (not cancelled)  # the first § only
-    for address in (here, f"/insatser/{found.id}", f"/beviljade-insatser/{found.id}"):
-        words = story.owner.get(address).words
+    for page_url in (url, f"/insatser/{initiative.id}", f"/beviljade-insatser/{initiative.id}"):
+        words = story.owner.get(page_url).words
         assert ("Genomförs inte" in words) is cancelled
-    assert "Avslutad" not in story.owner.get(here).words
-    file = exchange.export_application(story.session, made.case.number)
+    assert "Avslutad" not in story.owner.get(url).words
+    file = exchange.export_application(story.session, change.case.number)
     with pytest.raises(ImportRefused) as refused:  # nothing else is wrong with the file
         exchange.import_application(story.session, actor=story.actor, content=file)
-    assert [one.path for one in refused.value.problems] == ["$.application.case.number"]
+    assert [problem.path for problem in refused.value.problems] == ["$.application.case.number"]
 
 
 @pytest.mark.both_databases
-def test_a_new_owner_takes_over_and_the_old_one_is_let_go(story, outbox):
-    made = story.write("owner")
+def test_new_owner_takes_over_and_former_owner_loses_access(story, outbox):
+    change = story.write("owner")
     answers = full_answers()
     new = {"name": "Älvby kommun", "organisation_number": "222000-1933"}
     tove = {"name": "Tove Lind", "email": "tove@alvby.example"}
     people = [{"role": role, **tove} for role in ("contact", "signatory")]
-    assert "Organisationens namn" in story.check(made)
-    own = {"actor": story.actor, "application_id": made.id, "version": 0}
+    assert "Organisationens namn" in story.check(change)
+    kwargs = {"actor": story.actor, "application_id": change.id, "version": 0}
     organisation = answers["organisation"] | new
-    drafts.save_section(story.session, key="organisation", content=organisation, **own)
-    drafts.save_section(story.session, key="contacts", content={"people": people}, **own)
+    drafts.save_section(story.session, key="organisation", content=organisation, **kwargs)
+    drafts.save_section(story.session, key="contacts", content={"people": people}, **kwargs)
 
-    assert story.decide(story.send(made))[0] == (
+    assert story.decide(story.send(change))[0] == (
         "godkänna Älvby kommun (222000-1933) som huvudman för insatsen Vägen vidare i stället "
         "för Medlefors folkhögskola (894701-8480)"
     )
     assert story.initiative.owner == "Medlefors folkhögskola"
-    story.agree(made)
+    story.agree(change)
 
-    found = story.initiative
-    story.holds(FIRST)
-    assert (found.owner, queries.get_current_owner_application(found)) == ("Älvby kommun", made)
-    assert [one.name for one in queries.list_owner_people(story.session, found)] == ["Tove Lind"]
-    assert "Medlefors folkhögskola (894701-8480) Älvby kommun (222000-1933)" in word_text(
-        story.office.get(f"/ansokningar/{made.id}/overenskommelse/word")
+    initiative = story.initiative
+    story.holds(ORIGINAL_KRONOR_BY_YEAR)
+    assert (initiative.owner, queries.get_current_owner_application(initiative)) == (
+        "Älvby kommun",
+        change,
     )
-    to_tove = [one for one in outbox() if one.recipient == tove["email"]]
+    assert [person.name for person in queries.list_owner_people(story.session, initiative)] == [
+        "Tove Lind"
+    ]
+    assert "Medlefors folkhögskola (894701-8480) Älvby kommun (222000-1933)" in word_text(
+        story.office.get(f"/ansokningar/{change.id}/overenskommelse/word")
+    )
+    to_tove = [email for email in outbox() if email.recipient == tove["email"]]
     assert to_tove[0].heading == "Överenskommelse att underteckna: Vägen vidare"
     assert "tillbaka den till kansli@alvbygden.example" in to_tove[0].body
-    assert any("/inbjudan/" in one.body for one in to_tove)
-    assert f"/insatser/{found.id}" in to_tove[-1].body
+    assert any("/inbjudan/" in email.body for email in to_tove)
+    assert f"/insatser/{initiative.id}" in to_tove[-1].body
     assert "Inga insatser ännu" in story.owner.get("/insatser").words
     assert "Vägen vidare" not in story.owner.get("/ansokningar/ny").words
     for address in (
-        f"/insatser/{found.id}",
+        f"/insatser/{initiative.id}",
         f"/ansokningar/{story.first.id}/andra",
         f"/ansokningar/ny?utgar_fran={story.first.id}",
     ):
         assert story.owner.get(address).status_code == 404
-    assert "Älvby kommun har tagit över" in story.owner.get(f"/insatser/{found.id}").words
-    here = f"/ansokningar/{made.id}"
-    own_page = story.owner.get(here)
+    assert "Älvby kommun har tagit över" in story.owner.get(f"/insatser/{initiative.id}").words
+    url = f"/ansokningar/{change.id}"
+    own_page = story.owner.get(url)
     assert "Ni kan läsa er ansökan, men inte ändra" in own_page.words
-    links = {one.get("href") for one in own_page.tree.iter("a") if here in one.get("href")}
-    assert {story.owner.get(one).status_code for one in links} == {200}
-    assert story.owner.get(f"{here}/fragor").status_code == 404
-    public = plain(story.owner.get("/beviljade-insatser").words)
+    links = {link.get("href") for link in own_page.tree.iter("a") if url in link.get("href")}
+    assert {story.owner.get(href).status_code for href in links} == {200}
+    assert story.owner.get(f"{url}/fragor").status_code == 404
+    public = collapse_whitespace(story.owner.get("/beviljade-insatser").words)
     assert "Sökande Medlefors folkhögskola Ny insatsägare Älvby kommun" in public
     assert public.count("med Älvby kommun som insatsägare") == 2
     application_services.add_collaborator(
-        story.session, story.actor, made, story.user.person, WriterPart.WRITE
+        story.session, story.actor, change, story.user.person, WriterPart.WRITE
     )
-    assert story.owner.get(f"/insatser/{found.id}").status_code == 200
+    assert story.owner.get(f"/insatser/{initiative.id}").status_code == 200
 
 
 def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
@@ -225,7 +237,7 @@ def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
     clauses = story.decide(more, DecisionKind.GRANT_IN_PART, amounts={(2019, 1): 30_000 * KR})
     assert clauses[-1] == "i övrigt avslå ansökan"
     story.agree(more)
-    story.holds(FIRST | {2019: 180_000})
+    story.holds(ORIGINAL_KRONOR_BY_YEAR | {2019: 180_000})
     assert "Insatsen har ändrats sedan" in story.owner.get(f"/ansokningar/{waiting.id}").words
 
     whole = drafts.create_draft(
@@ -245,25 +257,28 @@ def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
     longer = story.send(story.write("time", ends_on="2020-12-31"))
     assert "i stället för den 30 september 2020" in story.decide(longer)[0]
     story.agree(longer)
-    story.holds(FIRST | {2019: 180_000})
+    story.holds(ORIGINAL_KRONOR_BY_YEAR | {2019: 180_000})
 
 
 def test_a_draft_is_offered_before_another_is_begun(story):
-    made = story.write("money")
+    draft = story.write("money")
     page = story.owner.get(f"/ansokningar/{story.first.id}/andra")
     assert "Det finns redan utkast" in page.words
-    assert f'href="/ansokningar/{made.id}"' in page.text
+    assert f'href="/ansokningar/{draft.id}"' in page.text
 
 
 def test_the_board_gives_less_time_than_was_asked(story):
-    made = story.send(story.write("time", ends_on="2020-12-31"))
-    here = f"/ansokningar/{made.id}"
-    typed = {"kind": "grant", "ends_on": "2020-09-30", "do": "preview"}
-    assert "slutar den 30 september 2020" in story.office.post(f"{here}/forslag", data=typed).words
+    change = story.send(story.write("time", ends_on="2020-12-31"))
+    url = f"/ansokningar/{change.id}"
+    form_values = {"kind": "grant", "ends_on": "2020-09-30", "do": "preview"}
+    assert (
+        "slutar den 30 september 2020"
+        in story.office.post(f"{url}/forslag", data=form_values).words
+    )
 
-    assert story.decide(made, ends_on=date(2020, 9, 30))[-1] == "i övrigt avslå ansökan"
-    assert "delvis bevilja" in story.office.get(f"{here}/beslutsmeddelande").words
-    agreement = story.agree(made)
+    assert story.decide(change, ends_on=date(2020, 9, 30))[-1] == "i övrigt avslå ansökan"
+    assert "delvis bevilja" in story.office.get(f"{url}/beslutsmeddelande").words
+    agreement = story.agree(change)
 
     assert story.initiative.ends_on == date(2020, 9, 30)
     assert agreement.reports[-1].due_on == date(2020, 11, 29)
@@ -276,13 +291,13 @@ def test_the_board_gives_less_time_than_was_asked(story):
 
 
 def test_an_early_end_counts_the_offices_moves_once_and_keeps_what_is_paid(story):
-    session, found = story.session, story.initiative
+    session, initiative = story.session, story.initiative
     story.run("2017-05-02")
 
     def enter(year, kronor, target):
         line = {"text": "Medfinansiering", "year": year, "ore": kronor * KR, "target": target}
         by = {"note": "Enligt samtal", "made_on": time.today(), "made_by": "Maj"}
-        session.add(row := LineChange(initiative_id=found.id, **line, **by))
+        session.add(row := LineChange(initiative_id=initiative.id, **line, **by))
         return row
 
     enter(2019, 7, None)
@@ -290,50 +305,57 @@ def test_an_early_end_counts_the_offices_moves_once_and_keeps_what_is_paid(story
     assert "2019 är 7 kr redan utbetalt, flyttat eller återfört" in story.check(moving)
     enter(2018, 5_000, "Tolk")
     enter(2020, 9_000, "Tolk")
-    made = story.write("end", {"ore_2020_1": "0", "ore_2020_2": "0"}, ends_on="2019-12-31")
-    here = f"/ansokningar/{made.id}"
-    assert "Fortsätt på Vägen vidare: avslut i förtid" in story.owner.get(f"{here}/andra").words
-    typed = {"ore_2018_1": "+200"}
-    assert "inte ökningen" in story.owner.post(f"{here}/del/amounts", data=typed).words
-    assert "Tolk 2020 från 9 000 kr till 0 kr" in story.decide(story.send(made))[1]
-    assert "Kontakta kansliet" in story.owner.post(f"{here}/avsta", data={"reason": "Nej"}).words
-    story.offer(made)
+    change = story.write("end", {"ore_2020_1": "0", "ore_2020_2": "0"}, ends_on="2019-12-31")
+    url = f"/ansokningar/{change.id}"
+    assert "Fortsätt på Vägen vidare: avslut i förtid" in story.owner.get(f"{url}/andra").words
+    form_values = {"ore_2018_1": "+200"}
+    assert "inte ökningen" in story.owner.post(f"{url}/del/amounts", data=form_values).words
+    assert "Tolk 2020 från 9 000 kr till 0 kr" in story.decide(story.send(change))[1]
+    assert "Kontakta kansliet" in story.owner.post(f"{url}/avsta", data={"reason": "Nej"}).words
+    story.offer(change)
     meanwhile = enter(2020, 1, "Resor")
-    assert "är 1 kr redan utbetalt, flyttat eller återfört" in plain(story.sign(made).words)
+    assert "är 1 kr redan utbetalt, flyttat eller återfört" in collapse_whitespace(
+        story.sign(change).words
+    )
     meanwhile.struck_on = time.today()
-    assert story.sign(made).status_code == 303
+    assert story.sign(change).status_code == 303
 
     assert story.frame == {2017: 150_000, 2018: 150_000, 2019: 149_993}
-    lines = {one.key: one.granted // KR for one in payments.get_account(session, found).lines}
+    lines = {
+        line.key: line.granted // KR for line in payments.get_account(session, initiative).lines
+    }
     assert (lines["Tolk", 2018], lines["Medfinansiering", 2018], len(lines)) == (5_000, 145_000, 4)
-    assert [one.target for one in payments.map_voidable_entries(session, found).values()] == [None]
-    public = plain(story.owner.get("/beviljade-insatser").words)
+    assert [
+        line_change.target
+        for line_change in payments.map_voidable_entries(session, initiative).values()
+    ] == [None]
+    public = collapse_whitespace(story.owner.get("/beviljade-insatser").words)
     assert "beviljades 600 000 kr till 1 insats" in public
     assert "återfördes 150 000 kr" in public
     assert "450 000 kr till och med 2019-12-31" in public
 
 
-def test_what_cannot_be_changed_says_why_also_at_a_direct_link(story):
-    session, own = story.session, {"actor": story.actor, "application_id": story.first.id}
+def test_unchangeable_initiative_explains_why_even_on_direct_link(story):
+    session, kwargs = story.session, {"actor": story.actor, "application_id": story.first.id}
     cancel, late = story.write("cancel"), story.write("time", ends_on="2021-03-31")
-    on_paper = changes.begin_change(session, topic=Topic.END, on_paper=True, **own)
+    on_paper = changes.begin_change(session, topic=Topic.END, on_paper=True, **kwargs)
     assert story.owner.get(f"/ansokningar/{on_paper.id}").status_code == 200
     story.run("2020-09-30")
     assert "kan inte ställas in" in story.check(cancel)
     with pytest.raises(DomainError, match=r"change\.begun"):
-        changes.begin_change(session, topic=Topic.CANCEL, **own)
+        changes.begin_change(session, topic=Topic.CANCEL, **kwargs)
     assert "Inget saknas" in story.check(late)
 
     story.on("2020-10-01")
     assert "för mer än ett halvår sedan" in story.check(late)
-    typed = {"topic": "time", "kind": "extension", "call_id": "0"}
+    form_values = {"topic": "time", "kind": "extension", "call_id": "0"}
     choose = f"/ansokningar/{story.first.id}/andra"
     for client in (story.owner, story.office):
         for address in (choose, f"/ansokningar/ny?utgar_fran={story.first.id}"):
-            page = client.post(address, data=typed, follow_redirects=True)
+            page = client.post(address, data=form_values, follow_redirects=True)
             assert "Insatsen slutade 2020-03-31" in page.words
     with pytest.raises(DomainError, match=r"change\.too_late"):
-        changes.begin_change(session, topic=Topic.TIME, **own)
+        changes.begin_change(session, topic=Topic.TIME, **kwargs)
     assert len(session.scalars(select(Application)).all()) == 4
 
     services.end_initiative(session, actor=story.actor, initiative_id=story.initiative.id)
@@ -361,8 +383,8 @@ def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story, outbox
     story.decide(more)
     assert story.frame[2018] == 200_000
     story.office.post(f"/ansokningar/{more.id}/avsta", data={"reason": "Behövs inte längre."})
-    story.holds(FIRST)
-    assert any("Insatsen fortsätter som förut" in one.body for one in outbox())
+    story.holds(ORIGINAL_KRONOR_BY_YEAR)
+    assert any("Insatsen fortsätter som förut" in email.body for email in outbox())
 
     initiative = story.initiative
     line = payments.get_account(story.session, initiative).list_year_lines(2017)[0]
@@ -370,41 +392,44 @@ def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story, outbox
         story.actor, initiative, payments.get_account_version(story.session, initiative), ""
     )
     release_to_frame(story.session, entry, amounts={line.key: 10_000 * KR})
-    assert story.frame == FIRST | {2017: 140_000}
-    rows = rows_of(story.office.get("/ansokningar/ram"))
+    assert story.frame == ORIGINAL_KRONOR_BY_YEAR | {2017: 140_000}
+    rows = list_table_rows(story.office.get("/ansokningar/ram"))
     assert "Oanvänt och återfört till ramen −10 000 kr" in rows
 
 
-def test_rule_frame_a_referral_is_told_and_a_declined_grant_gives_its_room_back(applied, outbox):
+def test_rule_frame_referral_is_shown_and_declined_grant_frees_frame(undecided_story, outbox):
     """Rule FRAME."""
-    story, made = applied, applied.first
-    here, own = f"/ansokningar/{made.id}", {"actor": story.actor, "application_id": made.id}
-    story.decide(made, DecisionKind.REFER_BACK, refer_to="för att beskriva målgruppen")
+    story, application = undecided_story, undecided_story.first
+    url, kwargs = (
+        f"/ansokningar/{application.id}",
+        {"actor": story.actor, "application_id": application.id},
+    )
+    story.decide(application, DecisionKind.REFER_BACK, refer_to="för att beskriva målgruppen")
     assert "Återremitterad" in story.owner.get("/ansokningar").words
-    assert "återremittera ärendet för att beskriva målgruppen" in story.owner.get(here).words
-    assert story.owner.post(f"{here}/avsta", data={"reason": "Nej."}).status_code == 422
-    letters.send_letter(story.session, **own)
+    assert "återremittera ärendet för att beskriva målgruppen" in story.owner.get(url).words
+    assert story.owner.post(f"{url}/avsta", data={"reason": "Nej."}).status_code == 422
+    letters.send_letter(story.session, **kwargs)
     advance_application(
-        story.session, story.actor, made, ApplicationEvent.MAKE_READY, "gick vidare"
+        story.session, story.actor, application, ApplicationEvent.MAKE_READY, "gick vidare"
     )
-    story.decide(made)
-    assert "Läs beslutet" not in story.owner.get(here).words  # only the referral has been sent
+    story.decide(application)
+    assert "Läs beslutet" not in story.owner.get(url).words  # only the referral has been sent
     with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
-        changes.begin_change(story.session, topic=Topic.TIME, **own)
-    agreement = story.offer(made)
-    assert story.frame == FIRST
+        changes.begin_change(story.session, topic=Topic.TIME, **kwargs)
+    agreement = story.offer(application)
+    assert story.frame == ORIGINAL_KRONOR_BY_YEAR
 
-    assert "Beviljat i det här beslutet 600 000 kr 0 kr" in rows_of(
-        story.owner.get(f"{here}/avsta")
+    assert "Beviljat i det här beslutet 600 000 kr 0 kr" in list_table_rows(
+        story.owner.get(f"{url}/avsta")
     )
-    story.owner.post(f"{here}/avsta", data={"reason": "ESF sade nej."})
+    story.owner.post(f"{url}/avsta", data={"reason": "ESF sade nej."})
 
     assert (story.frame, agreement.state) == ({}, "given_up")
     for client in (story.owner, story.office):
-        for address in (here, "/ansokningar?vy=tabell"):
+        for address in (url, "/ansokningar?vy=tabell"):
             assert "Sökanden har avstått" in client.get(address).words
     assert "Sökanden avstod" in story.owner.get("/beviljade-insatser").words
-    (mail,) = (one for one in outbox() if one.heading == "Ni har avstått: Vägen vidare")
+    (mail,) = (email for email in outbox() if email.heading == "Ni har avstått: Vägen vidare")
     assert mail.attachments[0]["filename"] == "Anmälan om avstående Vägen vidare.docx"
     assert (
         after_decision.list_awaiting_letter(story.session)
@@ -412,36 +437,44 @@ def test_rule_frame_a_referral_is_told_and_a_declined_grant_gives_its_room_back(
         == []
     )
     with pytest.raises(DomainError, match=r"change\.declined"):
-        agreement_services.begin_agreement(story.session, **own)
+        agreement_services.begin_agreement(story.session, **kwargs)
 
 
 @pytest.mark.both_databases
-def test_a_declined_grant_is_told_to_the_board_once(applied):
-    story, made, session = applied, applied.first, applied.session
-    story.decide(made)
-    story.owner.post(f"/ansokningar/{made.id}/avsta", data={"reason": "ESF sade nej."})
+def test_declined_grant_is_reported_to_board_once(undecided_story):
+    story, application, session = undecided_story, undecided_story.first, undecided_story.session
+    story.decide(application)
+    story.owner.post(f"/ansokningar/{application.id}/avsta", data={"reason": "ESF sade nej."})
     meeting = create_meeting(session, story.world, held_on=time.today() + timedelta(days=9))
     agenda = story.office.get(f"/sammantraden/{meeting.held_on}/dagordning")
     assert "Meddelande om avstående, Vägen vidare" in agenda.words
-    address = f"/sammantraden/{meeting.held_on}/dagordning/vantar"
+    url = f"/sammantraden/{meeting.held_on}/dagordning/vantar"
 
-    taken = [story.office.post(address, data={"do": f"case:{made.case_id}"}) for _ in range(2)]
+    responses = [
+        story.office.post(url, data={"do": f"case:{application.case_id}"}) for _ in range(2)
+    ]
 
-    assert [one.status_code for one in taken] == [303, 404]
-    board.opened(session, story.world, meeting)
-    board.attested(session, story.world, meeting)
-    assert board.clauses_of(session, meeting, made.case_id) == (
+    assert [response.status_code for response in responses] == [303, 404]
+    board.summon_and_open(session, story.world, meeting)
+    board.close_and_attest(session, story.world, meeting)
+    assert board.get_case_clauses(session, meeting, application.case_id) == (
         "lägga meddelandet till handlingarna",
     )
-    assert (list_unnoted_declined_grants(session), story.frame, made.outcome) == ([], {}, "granted")
-    assert "Sökanden har avstått" in story.office.get(f"/ansokningar/{made.id}").words
+    assert (list_unnoted_declined_grants(session), story.frame, application.outcome) == (
+        [],
+        {},
+        "granted",
+    )
+    assert "Sökanden har avstått" in story.office.get(f"/ansokningar/{application.id}").words
 
 
-def test_the_public_reads_of_changes_without_new_money_unless_the_initiative_is_marked(story):
+def test_change_without_new_money_is_public_unless_confidential(story):
     story.decide(story.send(story.write("time", ends_on="2020-12-31")))
     headline = "Vägen vidare får ja till förlängning utan nya medel"
-    (link,) = (one for one in story.owner.get("/beslut").tree.iter("a") if one.text == headline)
-    assert "Nya medel 0 kr" in plain(story.owner.get(link.get("href")).words)
+    (link,) = (
+        anchor for anchor in story.owner.get("/beslut").tree.iter("a") if anchor.text == headline
+    )
+    assert "Nya medel 0 kr" in collapse_whitespace(story.owner.get(link.get("href")).words)
 
     case = story.first.case
     case.confidentiality_provision = case.confidentiality_authority = "OSL"
@@ -450,15 +483,17 @@ def test_the_public_reads_of_changes_without_new_money_unless_the_initiative_is_
 
 
 def test_the_agreement_has_the_lines_of_the_paragraph_and_needs_its_initiative(story):
-    made = story.send(story.write("lines", **KINDS["lines"][0]))
-    story.decide(made)
-    row = agreement_services.begin_agreement(
-        story.session, actor=story.actor, application_id=made.id
+    change = story.send(story.write("lines", **KINDS["lines"][0]))
+    story.decide(change)
+    agreement = agreement_services.begin_agreement(
+        story.session, actor=story.actor, application_id=change.id
     )
-    row.budget = agreement_queries.find_agreement(story.session, story.first.id).budget
-    page = story.office.get(f"/ansokningar/{made.id}/overenskommelse")
-    assert "Tolk 2018 ska vara 40 000 kr" in plain(page.words)
+    agreement.budget = agreement_queries.find_agreement(story.session, story.first.id).budget
+    page = story.office.get(f"/ansokningar/{change.id}/overenskommelse")
+    assert "Tolk 2018 ska vara 40 000 kr" in collapse_whitespace(page.words)
 
-    made.extends_id = board.ready(story.session, story.world).id  # as after an import
+    change.extends_id = board.create_ready_application(
+        story.session, story.world
+    ).id  # as after an import
     with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
-        agreement_services.build_default_terms(story.session, made)
+        agreement_services.build_default_terms(story.session, change)

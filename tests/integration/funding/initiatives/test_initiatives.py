@@ -31,7 +31,7 @@ from tests.factories import board, cycle
 from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF, create_meeting
 from tests.factories.people import create_login, create_person, create_seat, create_world
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 
 @pytest.fixture
@@ -40,26 +40,26 @@ def world(db_session, clock):
     return create_world(db_session)
 
 
-def agreed(session, world, clock, application: Application) -> Agreement:
+def sign_three_days_after_decision(session, world, clock, application: Application) -> Agreement:
     """Write, offer and sign the agreement of a decided application."""
     clock.stop(f"{application.decided_on + timedelta(days=3)}T12:00")
-    return signed(session, world, application)
+    return create_signed_agreement(session, world, application)
 
 
-@kept
-def signed(session, world, application: Application) -> Agreement:
-    actor, own = cycle.office(world), {"application_id": application.id}
-    row = agreement_services.begin_agreement(session, actor=actor, **own)
-    terms = read_terms(row)
+@cached_factory
+def create_signed_agreement(session, world, application: Application) -> Agreement:
+    actor, application_ref = cycle.office(world), {"application_id": application.id}
+    agreement = agreement_services.begin_agreement(session, actor=actor, **application_ref)
+    terms = read_terms(agreement)
     values = {name: getattr(terms, name) for name in ("budget", "reports", "payments", "terms")}
     agreement_services.save_agreement(
         session,
         actor=actor,
-        version=row.version_id,
+        version=agreement.version_id,
         terms=type(terms)(**values, owner_signatory="Gunvor", our_signatory="Maj"),
-        **own,
+        **application_ref,
     )
-    agreement_services.offer_agreement(session, actor=actor, **own)
+    agreement_services.offer_agreement(session, actor=actor, **application_ref)
     return agreement_services.sign_agreement(
         session,
         actor=actor,
@@ -67,29 +67,33 @@ def signed(session, world, application: Application) -> Agreement:
         signed_by=SignedBy.ON_PAPER,
         filename="sida.pdf",
         content=PDF,
-        **own,
+        **application_ref,
     )
 
 
-@kept
-def decided(session, world) -> Application:
+@cached_factory
+def create_decided_application(session, world) -> Application:
     person = create_person(session, "Fatima Hadad", email="fatima@medlefors.example")
-    application = board.ready(session, world, applicant=person)
-    board.decided(session, world, application=application)
+    application = board.create_ready_application(session, world, applicant=person)
+    board.create_decided_application(session, world, application=application)
     return application
 
 
 @pytest.fixture
 def initiative(db_session, world, clock) -> Initiative:
-    agreed(db_session, world, clock, decided(db_session, world))
+    sign_three_days_after_decision(
+        db_session, world, clock, create_decided_application(db_session, world)
+    )
     return db_session.scalars(select(Initiative)).one()
 
 
-def _extension(session, world, initiative, **changes: Any) -> Application:
+def _create_extension(session, world, initiative, **changes: Any) -> Application:
     head = {"kind": "extension", "starts_on": "2020-04-01", "ends_on": "2021-03-31", **changes}
     budget = {"applied": {"2020": 5_000_000, "2021": 5_000_000}}
     answers = full_answers(initiative=head, budget=budget)
-    return board.ready(session, world, answers=answers, extends_id=initiative.application_id)
+    return board.create_ready_application(
+        session, world, answers=answers, extends_id=initiative.application_id
+    )
 
 
 def test_rule_agr_a_signed_agreement_begins_the_initiative(db_session, initiative):
@@ -104,7 +108,7 @@ def test_rule_agr_a_signed_agreement_begins_the_initiative(db_session, initiativ
 @pytest.mark.both_databases
 def test_rule_agr_the_database_asks_for_a_signed_agreement(db_session, world):
     """Rule AGR: around the service, by SQL, with an agreement that is only offered."""
-    application = board.decided(db_session, world)
+    application = board.create_decided_application(db_session, world)
     row = agreement_services.begin_agreement(
         db_session, actor=cycle.office(world), application_id=application.id
     )
@@ -138,7 +142,9 @@ def test_rule_agr_the_database_asks_for_a_signed_agreement(db_session, world):
     ],
 )
 @pytest.mark.both_databases
-def test_rule_agr_and_type_what_is_signed_stands(db_session, initiative, statement):
+def test_rule_agr_and_type_signed_agreement_and_direction_are_immutable(
+    db_session, initiative, statement
+):
     """Rules AGR, TYPE: the database itself refuses."""
     assert initiative.id
     with pytest.raises(DBAPIError):
@@ -154,7 +160,9 @@ def test_the_same_signature_twice_begins_one_initiative(db_session, world, initi
     assert len(db_session.scalars(select(Initiative)).all()) == 1
 
 
-def test_rule_agr_it_starts_on_its_day_and_ends(db_session, world, initiative, clock):
+def test_rule_agr_initiative_cannot_start_early_and_can_be_ended(
+    db_session, world, initiative, clock
+):
     """Rule AGR."""
     actor = cycle.office(world)
     with pytest.raises(DomainError) as refusal:
@@ -168,18 +176,18 @@ def test_rule_agr_it_starts_on_its_day_and_ends(db_session, world, initiative, c
 
 @pytest.mark.both_databases
 def test_a_granted_extension_adds_to_the_same_initiative(db_session, world, initiative, clock):
-    application = _extension(db_session, world, initiative)
+    application = _create_extension(db_session, world, initiative)
     clock.stop("2019-10-01T12:00")
-    _seat_the_board_on(db_session, world)
+    _extend_board_terms(db_session, world)
     meeting = create_meeting(db_session, world, held_on=date(2019, 10, 25))
-    board.placed(db_session, world, application, meeting)
-    board.opened(db_session, world, meeting)
-    board.state(db_session, world, application)
-    (first, second) = board.clauses_of(db_session, meeting, application.case_id)
+    board.place_on_agenda(db_session, world, application, meeting)
+    board.summon_and_open(db_session, world, meeting)
+    board.enter_ruling(db_session, world, application)
+    (first, second) = board.get_case_clauses(db_session, meeting, application.case_id)
     assert first == "förlänga insatsen Vägen vidare till och med den 31 mars 2021"
     assert second.startswith("bevilja Medlefors folkhögskola medfinansiering med högst 100\xa0000")
-    board.attested(db_session, world, meeting)
-    agreed(db_session, world, clock, application)
+    board.close_and_attest(db_session, world, meeting)
+    sign_three_days_after_decision(db_session, world, clock, application)
     assert len(db_session.scalars(select(Initiative)).all()) == 1
     assert (initiative.ends_on, sum_granted(db_session, initiative)) == (
         date(2021, 3, 31),
@@ -206,26 +214,26 @@ def test_a_granted_extension_adds_to_the_same_initiative(db_session, world, init
         ("extension", "förlänga insatsen Vägen vidare till och med den 31 mars 2021"),
     ],
 )
-def test_more_time_without_money_goes_all_the_way(
+def test_extension_without_money_updates_end_date_and_reports(
     db_session, world, initiative, clock, kind, first_clause
 ):
     answers = full_answers(initiative={"kind": kind, "ends_on": "2021-03-31"})
     del answers["budget"]
-    application = board.ready(
+    application = board.create_ready_application(
         db_session, world, answers=answers, extends_id=initiative.application_id
     )
     before = [
         report.due_on for report in queries.list_grants(db_session, initiative)[0].agreement.reports
     ]
     clock.stop("2019-10-01T12:00")
-    _seat_the_board_on(db_session, world)
+    _extend_board_terms(db_session, world)
     meeting = create_meeting(db_session, world, held_on=date(2019, 10, 25))
-    board.placed(db_session, world, application, meeting)
-    board.opened(db_session, world, meeting)
-    board.state(db_session, world, application)
-    assert board.clauses_of(db_session, meeting, application.case_id) == (first_clause,)
-    board.attested(db_session, world, meeting)
-    agreement = agreed(db_session, world, clock, application)
+    board.place_on_agenda(db_session, world, application, meeting)
+    board.summon_and_open(db_session, world, meeting)
+    board.enter_ruling(db_session, world, application)
+    assert board.get_case_clauses(db_session, meeting, application.case_id) == (first_clause,)
+    board.close_and_attest(db_session, world, meeting)
+    agreement = sign_three_days_after_decision(db_session, world, clock, application)
 
     assert (initiative.ends_on, sum_granted(db_session, initiative)) == (
         date(2021, 3, 31),
@@ -236,19 +244,23 @@ def test_more_time_without_money_goes_all_the_way(
     assert not set(added) & set(before)
 
     in_effect = queries.list_initiative_report_days(db_session, initiative)
-    assert [one.due_on for one in in_effect] == [*before[:-1], *added]  # one final report only
-    assert [one.due_on for one in in_effect if one.final] == [date(2021, 5, 30)]
+    assert [report.due_on for report in in_effect] == [
+        *before[:-1],
+        *added,
+    ]  # one final report only
+    assert [report.due_on for report in in_effect if report.final] == [date(2021, 5, 30)]
     assert (
-        sum(one.ore for one in queries.list_planned_payments(db_session, initiative)) == 60_000_000
+        sum(payment.ore for payment in queries.list_planned_payments(db_session, initiative))
+        == 60_000_000
     )
     lines = queries.list_granted_lines(db_session, initiative)
-    assert sum(one.ore for one in lines) == 60_000_000
+    assert sum(line.ore for line in lines) == 60_000_000
 
 
 def test_an_extension_shows_what_was_granted_before(
     new_client, sign_in, db_session, world, initiative
 ):
-    application = _extension(db_session, world, initiative)
+    application = _create_extension(db_session, world, initiative)
     office = new_client()
     sign_in(office, world.director)
     for part in ("", "/forslag"):
@@ -257,14 +269,14 @@ def test_an_extension_shows_what_was_granted_before(
         assert "600\xa0000\xa0kr" in page
 
 
-def _seat_the_board_on(session, world) -> None:
+def _extend_board_terms(session, world) -> None:
     """Make all seats open-ended; the factory's terms end in March 2019."""
     session.execute(text("UPDATE seat SET valid_to = NULL"))
     session.expire_all()
     assert world.chair
 
 
-def _signed(session, world, application: Application) -> SignedAgreement:
+def _insert_signed_agreement(session, world, application: Application) -> SignedAgreement:
     row = Agreement(
         application_id=application.id,
         number=1,
@@ -281,58 +293,65 @@ def _signed(session, world, application: Application) -> SignedAgreement:
 
 def test_rule_type_an_extension_keeps_the_direction(db_session, world, initiative):
     """Rule TYPE."""
-    application = _extension(db_session, world, initiative, direction="structural")
-    signed = _signed(db_session, world, application)
+    application = _create_extension(db_session, world, initiative, direction="structural")
+    signed = _insert_signed_agreement(db_session, world, application)
     with pytest.raises(DomainError, match=r"initiative\.other_direction"):
         services.on_agreement_signed(db_session, cycle.office(world), signed)
 
 
 def test_an_extension_of_nothing_is_refused(db_session, world):
-    first = board.ready(db_session, world)
-    second = board.ready(
+    first = board.create_ready_application(db_session, world)
+    second = board.create_ready_application(
         db_session,
         world,
         answers=full_answers(initiative={"kind": "extension"}),
         extends_id=first.id,
     )
-    assert [one.id for one in application_queries.list_application_chain(db_session, second)] == [
+    assert [
+        application.id
+        for application in application_queries.list_application_chain(db_session, second)
+    ] == [
         second.id,
         first.id,
     ]
     with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
         services.on_agreement_signed(
-            db_session, cycle.office(world), _signed(db_session, world, second)
+            db_session, cycle.office(world), _insert_signed_agreement(db_session, world, second)
         )
 
 
 def test_an_application_without_period_begins_nothing(db_session, world):
-    application = board.ready(db_session, world)
+    application = board.create_ready_application(db_session, world)
     application.starts_on = application.ends_on = None
     with pytest.raises(DomainError, match=r"initiative\.incomplete"):
         services.on_agreement_signed(
-            db_session, cycle.office(world), _signed(db_session, world, application)
+            db_session,
+            cycle.office(world),
+            _insert_signed_agreement(db_session, world, application),
         )
     assert application.kind is ApplicationKind.ESF
 
 
-def test_the_pages_of_initiatives(new_client, sign_in, db_session, world, initiative, clock):
+def test_office_views_starts_and_ends_initiative(
+    new_client, sign_in, db_session, world, initiative, clock
+):
     office = new_client()
     sign_in(office, world.director)
     page = office.get("/insatser").text
     assert "Vägen vidare" in page
     assert "600\xa0000\xa0kr" in page
-    one = office.get(f"/insatser/{initiative.id}").text
-    assert "Ansök om förlängning eller ändring" in one
-    assert "Slutrapport" in one
-    assert "Insatsen kan starta 3 april 2017." in one
+    detail_html = office.get(f"/insatser/{initiative.id}").text
+    assert "Ansök om förlängning eller ändring" in detail_html
+    assert "Slutrapport" in detail_html
+    assert "Insatsen kan starta 3 april 2017." in detail_html
     clock.stop("2017-04-03T08:00")
     sign_in(office, world.director)
     office.post(f"/insatser/{initiative.id}", data={"do": "start"})
     assert "Avsluta insatsen" in office.get(f"/insatser/{initiative.id}").text
-    asked = office.post(f"/insatser/{initiative.id}", data={"do": "end"})
-    assert "Den är beviljad till och med" in asked.words
+    confirmation = office.post(f"/insatser/{initiative.id}", data={"do": "end"})
+    assert "Den är beviljad till och med" in confirmation.words
     assert initiative.state == "running"
-    office.post(f"/insatser/{initiative.id}", data=asked.form())
+    office.post(f"/insatser/{initiative.id}", data=confirmation.form())
     assert initiative.state == "ended"
     assert office.post(f"/insatser/{initiative.id}", data={"do": "annat"}).status_code == 404
     assert office.get("/insatser/999").status_code == 404
@@ -353,7 +372,7 @@ def test_owners_see_their_own_and_nobody_elses(new_client, sign_in, db_session, 
 
 
 def test_everybody_follows_an_initiative_unless_it_is_confidential(client, initiative):
-    address = _leads_to(client.get("/beviljade-insatser"), "Följ insatsen Vägen vidare")
+    address = _find_link_url(client.get("/beviljade-insatser"), "Följ insatsen Vägen vidare")
     page = client.get(address)
     assert page.heading == "Vägen vidare"
     assert "600\xa0000\xa0kr" in page.text
@@ -378,19 +397,19 @@ def test_an_auditor_follows_a_krona_to_its_paragraph_its_case_and_back(
     auditor = new_client()
     sign_in(auditor, Role.AUDITOR)
     application = initiative.application
-    label, own = application.paragraph_label, f"/insatser/{initiative.id}"
+    label, initiative_url = application.paragraph_label, f"/insatser/{initiative.id}"
 
-    paragraph = _leads_to(auditor.get(own), label)
+    paragraph = _find_link_url(auditor.get(initiative_url), label)
     assert paragraph == f"/sammantraden/{application.decided_on}/protokoll"
-    case = _leads_to(auditor.get(paragraph), initiative.case.number)
+    case = _find_link_url(auditor.get(paragraph), initiative.case.number)
     page = auditor.get(case, follow_redirects=True)
     assert page.heading.startswith(initiative.case.number)
-    assert _leads_to(page, initiative.name, "/insatser/") == own
-    assert _leads_to(auditor.get(f"/ansokningar/{application.id}"), label) == paragraph
-    assert _leads_to(auditor.get(own), initiative.case.number) == case
+    assert _find_link_url(page, initiative.name, "/insatser/") == initiative_url
+    assert _find_link_url(auditor.get(f"/ansokningar/{application.id}"), label) == paragraph
+    assert _find_link_url(auditor.get(initiative_url), initiative.case.number) == case
 
 
-def test_an_owner_is_led_to_no_page_that_refuses_her(
+def test_owners_initiative_page_has_no_forbidden_links(
     new_client, sign_in, db_session, world, initiative
 ):
     owner = create_login(db_session, _owner(db_session, initiative))
@@ -407,32 +426,32 @@ def test_an_owner_is_led_to_no_page_that_refuses_her(
     ]
     # What was granted is public once it is announced, so the § leads there.
     label = initiative.application.paragraph_label
-    assert _leads_to(page, label).startswith("/beslut/")
+    assert _find_link_url(page, label).startswith("/beslut/")
 
 
-def _leads_to(page, text: str, beginning: str = "/") -> str:
+def _find_link_url(page, text: str, prefix: str = "/") -> str:
     """Return the URL, without fragment, of the first link with this text and prefix."""
-    found = [
+    hrefs = [
         a.get("href") for a in page.tree.find(".//main").iter("a") if "".join(a.itertext()) == text
     ]
-    return next(href for href in found if href.startswith(beginning)).partition("#")[0]
+    return next(href for href in hrefs if href.startswith(prefix)).partition("#")[0]
 
 
-def test_rule_gdpr_an_amount_that_the_minutes_mask_is_not_told_of_the_initiative(
+def test_rule_gdpr_amount_masked_in_minutes_is_hidden_on_public_pages(
     client, db_session, world, initiative
 ):
     day = initiative.application.decided_on
     meeting_id = db_session.scalars(select(Meeting.id).where(Meeting.held_on == day)).one()
-    about = {"actor": cycle.office(world), "meeting_id": meeting_id}
+    kwargs = {"actor": cycle.office(world), "meeting_id": meeting_id}
     public_minutes.mask_by_hand(
-        db_session, **about, place=4, part="", text="600 000", kind=Kind.PERSONAL_DATA
+        db_session, **kwargs, place=4, part="", text="600 000", kind=Kind.PERSONAL_DATA
     )
-    for one in public_minutes.load_masking_review(db_session, meeting_id).left:
-        public_minutes.decide_finding(db_session, **about, key=one.key, verdict=Verdict.MASK)
+    for finding in public_minutes.load_masking_review(db_session, meeting_id).left:
+        public_minutes.decide_finding(db_session, **kwargs, key=finding.key, verdict=Verdict.MASK)
     sha256 = public_minutes.load_masking_review(db_session, meeting_id).sha256
-    public_minutes.publish_minutes(db_session, **about, sha256=sha256, unpublish_on=None)
+    public_minutes.publish_minutes(db_session, **kwargs, sha256=sha256, unpublish_on=None)
 
     grants = client.get("/beviljade-insatser")
-    for page in (grants, client.get(_leads_to(grants, "Följ insatsen Vägen vidare"))):
+    for page in (grants, client.get(_find_link_url(grants, "Följ insatsen Vägen vidare"))):
         assert "Visas inte" in page.words
         assert "600\xa0000" not in page.text

@@ -8,9 +8,9 @@ from app.funding.payments import queries
 from app.funding.payments.domain import RequestContent
 from app.funding.payments.services import requesting
 from app.funding.rulings.queries import frame as frame_queries
-from tests.factories.economy import KR, RENT, STAFF, financed
+from tests.factories.economy import KR, RENT, STAFF, create_financed_initiative
 from tests.factories.people import PASSWORD, create_world
-from tests.support.second_factor import strong
+from tests.support.second_factor import build_signing_credentials
 
 
 class Desk:
@@ -19,9 +19,9 @@ class Desk:
     def __init__(self, session, clock, new_client, sign_in):
         self.session, self.clock, self.sign_in = session, clock, sign_in
         self.world = world = create_world(session)
-        self.found, user = financed(session, world)
+        self.found, user = create_financed_initiative(session, world)
         users = (user, world.administrator, world.director, world.chair)
-        self.users = {new_client(): one for one in users}
+        self.users = {new_client(): login for login in users}
         self.owner, self.clerk, self.director, self.chair = self.users
         self.home = f"/insatser/{self.found.id}"
         self.on("2017-04-03")
@@ -47,28 +47,28 @@ class Desk:
         """Kronor of the 2017 frame that are committed by decisions."""
         return frame_queries.load_frame_facts(self.session).decided[2017] // KR
 
-    def fill(self, client, address, staff=None, rent=None, **typed):
+    def fill(self, client, url, staff=None, rent=None, **form_values):
         lines = {STAFF.field: staff, RENT.field: rent}
-        typed |= {name: value for name, value in lines.items() if value is not None}
-        self.sent = client.get(address).form() | typed
-        return client.post(address, data=self.sent, follow_redirects=True)
+        form_values |= {name: value for name, value in lines.items() if value is not None}
+        self.sent = client.get(url).form() | form_values
+        return client.post(url, data=self.sent, follow_redirects=True)
 
-    def write(self, client=None, **typed):
+    def write(self, client=None, **form_values):
         """Fill in and post the payment request form, as the owner by default."""
-        typed.setdefault("purpose", "Löner och hyra")
-        return self.fill(client or self.owner, f"{self.home}/rekvirera", **typed)
+        form_values.setdefault("purpose", "Löner och hyra")
+        return self.fill(client or self.owner, f"{self.home}/rekvirera", **form_values)
 
-    def enter(self, page, **typed) -> str:
+    def enter(self, page, **form_values) -> str:
         """Post one of the money forms as the clerk and return the page text."""
-        typed.setdefault("note", "Enligt samtal")
-        return self.fill(self.clerk, f"{self.home}/pengar/{page}", **typed).words
+        form_values.setdefault("note", "Enligt samtal")
+        return self.fill(self.clerk, f"{self.home}/pengar/{page}", **form_values).words
 
-    def step(self, client, event, **typed):
+    def step(self, client, event, **form_values):
         """Post a workflow event for the current payment request."""
         row = self.row
-        data = {"version": row.version_id, "assured": "y", "note": "Fel period", **typed}
+        data = {"version": row.version_id, "assured": "y", "note": "Fel period", **form_values}
         if event == "approve":
-            data = strong(self.session, self.users[client], PASSWORD) | data
+            data = build_signing_credentials(self.session, self.users[client], PASSWORD) | data
             self.session.commit()
         data = {f"{event}-{name}": value for name, value in data.items()}
         return client.post(row.place, data={"do": event, **data}, follow_redirects=True)
@@ -77,7 +77,7 @@ class Desk:
         """Prepare a request that is sent and checked; tests of these steps use the pages."""
         session, owner = self.session, self.actors[self.owner]
         giro = queries.load_payee(session, self.found).giros[0].split()
-        asked = RequestContent(
+        request_values = RequestContent(
             {STAFF: staff * KR, RENT: rent * KR}, purpose, *giro, "Gunvor Hedlund"
         )
         row = requesting.save_request(
@@ -85,7 +85,7 @@ class Desk:
             actor=owner,
             initiative=self.found,
             version=0,
-            content_entered=asked,
+            content_entered=request_values,
             uploads=uploads,
         )
         self.does(requesting.submit_request, self.owner, row)

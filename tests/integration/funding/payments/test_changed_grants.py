@@ -31,19 +31,23 @@ def story(db_session, clock, new_client, sign_in) -> Story:
     return Story(db_session, clock, new_client, sign_in)
 
 
-def checked(story, kronor):
-    owner, asked = (
+def create_checked_request(story, kronor):
+    owner, request_values = (
         actor_for(story.user),
         RequestContent({LINE: kronor * KR}, "Lön", "Bankgiro", "670-6600", "Bo"),
     )
-    row = requesting.save_request(
-        story.session, actor=owner, initiative=story.initiative, version=0, content_entered=asked
+    request = requesting.save_request(
+        story.session,
+        actor=owner,
+        initiative=story.initiative,
+        version=0,
+        content_entered=request_values,
     )
-    requesting.submit_request(story.session, actor=owner, row=row, version=row.version_id)
+    requesting.submit_request(story.session, actor=owner, row=request, version=request.version_id)
     requesting.mark_request_checked(
-        story.session, actor=story.actor, row=row, version=row.version_id
+        story.session, actor=story.actor, row=request, version=request.version_id
     )
-    return row
+    return request
 
 
 def approve(story, row):
@@ -55,7 +59,10 @@ def approve(story, row):
 def test_rule_pay_a_lowered_line_holds_payments_from_the_attested_paragraph(story):
     amounts = {"ore_2017_1": "110 000", "text_2": "Tolk", "ore_2017_2": "40 000"}
     change = story.send(story.write("lines", amounts))
-    first, second = approve(story, checked(story, 100_000)), checked(story, 20_000)
+    first, second = (
+        approve(story, create_checked_request(story, 100_000)),
+        create_checked_request(story, 20_000),
+    )
     story.sign_in(story.owner, story.world.chair)
     assert "sänker beloppen för 2017" in story.owner.get(second.place).words
     story.decide(change)
@@ -79,7 +86,7 @@ def test_rule_pay_a_lowered_line_holds_payments_from_the_attested_paragraph(stor
 
 def test_rule_pay_a_change_is_not_signed_below_what_has_been_approved(story):
     change = story.send(story.write("cancel"))
-    row = approve(story, checked(story, 100_000))
+    row = approve(story, create_checked_request(story, 100_000))
     story.decide(change)
     assert not requesting.can_be_listed(story.session, row)
     with pytest.raises(DomainError, match="paid"):
@@ -96,16 +103,16 @@ def test_rule_agr_more_money_is_paid_once_it_is_signed_and_from_its_own_paragrap
     change = story.send(story.write("money", {"ore_2017_1": "200 000"}))
     story.decide(change)
     with pytest.raises(DomainError, match="over_line"):
-        checked(story, 160_000)
+        create_checked_request(story, 160_000)
     story.agree(change)
-    parts = approve(story, checked(story, 160_000)).payment.parts
-    assert [(one.application, one.ore // KR) for one in parts] == [
+    parts = approve(story, create_checked_request(story, 160_000)).payment.parts
+    assert [(part.application, part.ore // KR) for part in parts] == [
         (story.first, 150_000),
         (change, 10_000),
     ]
 
 
-def test_a_paragraph_that_moves_money_between_years_stands_for_what_it_moved(story):
+def test_paragraph_that_moves_money_between_years_is_credited_with_moved_amount(story):
     change = story.send(story.write("years", {"ore_2017_1": "190 000", "ore_2018_1": "110 000"}))
     story.decide(change)
     story.agree(change)
@@ -115,82 +122,92 @@ def test_a_paragraph_that_moves_money_between_years_stands_for_what_it_moved(sto
 
 
 def test_the_former_owners_request_stays_hers_and_its_account_is_not_suggested(story, outbox):
-    row, change, answers = checked(story, 1_000), story.write("owner"), full_answers()
+    request, change, answers = (
+        create_checked_request(story, 1_000),
+        story.write("owner"),
+        full_answers(),
+    )
     new = {"name": "Älvby kommun", "organisation_number": "222000-1933", "bankgiro": "902-0900"}
-    own = {"actor": story.actor, "application_id": change.id, "version": 0}
+    kwargs = {"actor": story.actor, "application_id": change.id, "version": 0}
     people = [
         {"role": r, "name": "Tove Lind", "email": "t@alvby.example"}
         for r in ("contact", "signatory")
     ]
     for key, values in (("organisation", new), ("contacts", {"people": people})):
-        drafts.save_section(story.session, key=key, content=answers[key] | values, **own)
+        drafts.save_section(story.session, key=key, content=answers[key] | values, **kwargs)
     story.decide(story.send(change))
     story.agree(change)
     story.sign_in(story.office, story.world.chair)
-    assert "insatsägare är nu Älvby kommun" in story.office.get(row.place).words
-    approve(story, row)
+    assert "insatsägare är nu Älvby kommun" in story.office.get(request.place).words
+    approve(story, request)
     assert queries.load_payee(story.session, story.initiative).giros == ("Bankgiro 902-0900",)
 
     assert "Rekvisition 1" in story.owner.get(f"/ansokningar/{change.id}").words
-    assert "Lön" in story.owner.get(row.place).words
-    assert story.owner.get(f"{row.place}/rekvisition.docx").status_code == 200
-    assert story.owner.post(row.place, data={"do": "withdraw"}).status_code == 404
-    day = row.payment.made_on
-    requesting.mark_paid(story.session, actor=story.actor, row=row, version=row.version_id, day=day)
-    assert story.user.email in {one.recipient for one in outbox() if "utbetald" in one.heading}
+    assert "Lön" in story.owner.get(request.place).words
+    assert story.owner.get(f"{request.place}/rekvisition.docx").status_code == 200
+    assert story.owner.post(request.place, data={"do": "withdraw"}).status_code == 404
+    day = request.payment.made_on
+    requesting.mark_paid(
+        story.session, actor=story.actor, row=request, version=request.version_id, day=day
+    )
+    assert story.user.email in {
+        email.recipient for email in outbox() if "utbetald" in email.heading
+    }
     story.sign_in(story.office, story.world.director)
-    money = f"/insatser/{row.initiative_id}/pengar"
+    money = f"/insatser/{request.initiative_id}/pengar"
     assert "till Medlefors folkhögskola" in story.office.get(money).words
-    told = "betalats till Medlefors folkhögskola. Ett återkrav härifrån går till Älvby kommun"
-    assert told in story.office.get(f"{money}/aterkrav").words
+    expected_text = (
+        "betalats till Medlefors folkhögskola. Ett återkrav härifrån går till Älvby kommun"
+    )
+    assert expected_text in story.office.get(f"{money}/aterkrav").words
 
 
 def test_an_early_end_overrules_the_office_and_has_an_advance_claimed(story):
-    session, found = story.session, story.initiative
+    session, initiative = story.session, story.initiative
     for version, year in enumerate((2018, 2020)):
-        entry = adjusting.Adjustment(story.actor, found, version, "Behövs inte")
+        entry = adjusting.Adjustment(story.actor, initiative, version, "Behövs inte")
         adjusting.release_to_frame(session, entry, amounts={LINE._replace(year=year): 10_000 * KR})
     story.run("2019-02-01")
-    assert "Rekvirera upp till" not in story.owner.get(f"/insatser/{found.id}").words
-    assert "registrera dem först" in story.office.get(f"/insatser/{found.id}/pengar").words
+    assert "Rekvirera upp till" not in story.owner.get(f"/insatser/{initiative.id}").words
+    assert "registrera dem först" in story.office.get(f"/insatser/{initiative.id}/pengar").words
     amounts = {"ore_2019_1": "75 000", "ore_2020_1": "0"}
     change = story.send(story.write("end", amounts, ends_on="2019-06-30"))
-    entry = adjusting.Adjustment(story.actor, found, 2, "A1")
+    entry = adjusting.Adjustment(story.actor, initiative, 2, "A1")
     advance = {LINE._replace(year=2019): 100_000 * KR}
-    adjusting.record_earlier_payment(session, entry, amounts=advance, day=found.starts_on)
+    adjusting.record_earlier_payment(session, entry, amounts=advance, day=initiative.starts_on)
     story.decide(change)
     assert story.frame == {2017: 150_000, 2018: 140_000, 2019: 75_000}
-    assert "Klubba lät styrelsens beslut" in story.office.get(f"/insatser/{found.id}").words
-    assert "Återkräv 25 000 kr" in story.office.get(f"/insatser/{found.id}").words
-    assert "Belopp sänks enligt §" in story.office.get(f"/insatser/{found.id}/pengar").words
+    assert "Klubba lät styrelsens beslut" in story.office.get(f"/insatser/{initiative.id}").words
+    assert "Återkräv 25 000 kr" in story.office.get(f"/insatser/{initiative.id}").words
+    assert "Belopp sänks enligt §" in story.office.get(f"/insatser/{initiative.id}/pengar").words
 
 
 @pytest.mark.parametrize(("topic", "more"), [("lines", 0), ("money", 5_000)])
 def test_an_advance_follows_the_boards_move_between_lines(story, topic, more):
-    session, found = story.session, story.initiative
-    row = approve(story, checked(story, 150_000))
+    session, initiative = story.session, story.initiative
+    row = approve(story, create_checked_request(story, 150_000))
     day = row.payment.made_on
     requesting.mark_paid(session, actor=story.actor, row=row, version=row.version_id, day=day)
     amounts = {"ore_2017_1": "110 000", "text_2": "Tolk", "ore_2017_2": str(40_000 + more)}
     change = story.send(story.write(topic, amounts))
 
     story.decide(change)
-    assert queries.get_account(session, found).owed == 0
+    assert queries.get_account(session, initiative).owed == 0
     story.agree(change)
 
-    money = queries.get_account(session, found)
-    paid = {one.key.text: one.paid // KR for one in money.list_year_lines(2017)}
+    money = queries.get_account(session, initiative)
+    paid = {line.key.text: line.paid // KR for line in money.list_year_lines(2017)}
     assert paid == {"Medfinansiering": 110_000, "Tolk": 40_000}
     assert (money.owed, money.compute_requestable(2017)) == (0, more * KR)
-    assert "Tolk" in story.office.get(f"/insatser/{found.id}/pengar").words
+    assert "Tolk" in story.office.get(f"/insatser/{initiative.id}/pengar").words
 
 
 def test_rule_move_what_is_moved_while_a_change_waits_is_in_its_agreement(story):
-    session, found, tolk = story.session, story.initiative, Key("Tolk", 2017)
+    session, initiative, tolk = story.session, story.initiative, Key("Tolk", 2017)
 
     def move():
         entry = adjusting.Adjustment(
-            story.actor, found, queries.get_account_version(session, found), "Samtal"
+            story.actor, initiative, queries.get_account_version(session, initiative), "Samtal"
         )
         adjusting.move_between_lines(session, entry, source=LINE, target=tolk, ore=2_000 * KR)
 
@@ -206,15 +223,15 @@ def test_rule_move_what_is_moved_while_a_change_waits_is_in_its_agreement(story)
     text = word_text(story.office.get(f"/ansokningar/{change.id}/overenskommelse/word"))
     assert "2 000 kr från Medfinansiering 2017 och 2 000 kr till Tolk 2017" in text
     assert "146 000 kr" in text
-    line = queries.get_account(session, found).get_line(tolk)
+    line = queries.get_account(session, initiative).get_line(tolk)
     assert (line.agreed, line.moved) == (4_000 * KR, 0)
-    assert queries.map_voidable_entries(session, found) == {}
+    assert queries.map_voidable_entries(session, initiative) == {}
 
 
 @pytest.mark.both_databases
 def test_rule_frame_a_preview_counts_money_that_is_back_already_once(story):
-    session, found = story.session, story.initiative
-    entry = adjusting.Adjustment(story.actor, found, 0, "Behövs inte")
+    session, initiative = story.session, story.initiative
+    entry = adjusting.Adjustment(story.actor, initiative, 0, "Behövs inte")
     adjusting.release_to_frame(session, entry, amounts={LINE._replace(year=2020): 10_000 * KR})
     story.run("2019-02-01")
     change = story.send(story.write("end", {"ore_2020_1": "0"}, ends_on="2019-12-31"))

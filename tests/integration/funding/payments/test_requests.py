@@ -26,7 +26,7 @@ from tests.factories.meetings import PDF
 from tests.factories.people import create_seat
 from tests.factories.reports import send_report
 from tests.integration.funding.initiatives.test_changes import word_text
-from tests.integration.meetings.agenda.test_at_once import at_once
+from tests.integration.meetings.agenda.test_at_once import run_concurrently
 
 LIST = "/utbetalningar/listor/1"
 
@@ -35,12 +35,12 @@ def invoice():
     return io.BytesIO(PDF), "Faktura.pdf"
 
 
-def sheet(response) -> list[dict]:
+def read_sheet_rows(response) -> list[dict]:
     head, *rows = load_workbook(io.BytesIO(response.data), data_only=True).worksheets[0].values
     return [dict(zip(head, row, strict=True)) for row in rows if row[2]]
 
 
-def word(response) -> str:
+def read_word_text(response) -> str:
     return " ".join(Document(io.BytesIO(response.data)).element.xpath("//w:t/text()"))
 
 
@@ -52,7 +52,7 @@ def test_rule_pay_two_persons_make_a_payment_that_leads_to_its_paragraph(
     assert desk.row.amounts == {STAFF: 40_000 * KR, RENT: 10_000 * KR}
     assert (desk.row.signatory, draft.words.count("Faktura.pdf")) == ("Gunvor Hedlund", 1)
     place = desk.row.place
-    assert "utkast" in word(desk.owner.get(f"{place}/rekvisition.docx"))
+    assert "utkast" in read_word_text(desk.owner.get(f"{place}/rekvisition.docx"))
     assert desk.chair.get(place).status_code == 404
     assert "Kryssa i att" in desk.step(desk.owner, "send", assured="").words
     desk.step(desk.owner, "send")
@@ -73,34 +73,37 @@ def test_rule_pay_two_persons_make_a_payment_that_leads_to_its_paragraph(
     assert "utbetalningslista på 50 000 kr" in desk.clerk.get("/utbetalningar").words
     assert desk.make_list().heading == "Utbetalningslista 1"
     assert "Det finns inga attesterade" in desk.make_list().words
-    (listed,) = sheet(desk.clerk.get(f"{LIST}/lista.xlsx"))
+    (listed,) = read_sheet_rows(desk.clerk.get(f"{LIST}/lista.xlsx"))
     assert (listed["Att betala, kr"], listed["Referens"]) == (50_000, "=1+1")
     assert "ligger i framtiden" in desk.fill(desk.clerk, LIST, day="2017-04-04").words
     assert "före attesten" in desk.fill(desk.clerk, LIST, day="2017-04-02").words
     desk.fill(desk.clerk, LIST, day="2017-04-03")
     assert "är utbetald" in outbox()[-1].heading
     assert desk.clerk.post(LIST, data=desk.sent).status_code == 422
-    assert sheet(desk.clerk.get(f"{LIST}/lista.xlsx"))[0]["Att betala, kr"] is None
+    assert read_sheet_rows(desk.clerk.get(f"{LIST}/lista.xlsx"))[0]["Att betala, kr"] is None
 
     sign_in(client, desk.world.auditor)
     label = desk.found.application.paragraph_label
     both = [desk.world.administrator.person.name, desk.world.director.person.name]
     book = client.get("/utbetalningar")
     assert " och ".join(both) in book.words
-    (link,) = (one for one in book.tree.iter("a") if (one.text or "").startswith(label))
+    (link,) = (anchor for anchor in book.tree.iter("a") if (anchor.text or "").startswith(label))
     assert "Vägen vidare" in client.get(link.get("href"), follow_redirects=True).words
     page = client.get(place)
-    case = next(one for one in page.tree.iter("a") if one.text == desk.found.case.number)
+    case = next(anchor for anchor in page.tree.iter("a") if anchor.text == desk.found.case.number)
     assert f"50 000 kr enligt {label}" in client.get(case.get("href"), follow_redirects=True).words
-    assert all(one in word(client.get(f"{place}/rekvisition.docx")) for one in (*both, label))
+    assert all(
+        expected_text in read_word_text(client.get(f"{place}/rekvisition.docx"))
+        for expected_text in (*both, label)
+    )
     for address in ("/utbetalningar", f"{desk.home}/pengar"):
-        rows = sheet(client.get(f"{address}/betalningar.xlsx"))
-        assert [one["Belopp, kr"] for one in rows] == [40_000, 10_000]
+        rows = read_sheet_rows(client.get(f"{address}/betalningar.xlsx"))
+        assert [row["Belopp, kr"] for row in rows] == [40_000, 10_000]
     file = f"{place}/underlag/{desk.row.files[0].id}"
     assert client.get(file).data == PDF
     assert desk.step(client, "unpay").status_code == 403
     sign_in(client, Role.APPLICANT)
-    assert {client.get(one).status_code for one in (place, file, f"{desk.home}/pengar")} == {404}
+    assert {client.get(url).status_code for url in (place, file, f"{desk.home}/pengar")} == {404}
 
 
 def test_what_looks_like_a_second_payment_is_pointed_out(desk):
@@ -123,7 +126,7 @@ def test_rule_pay_it_waits_while_a_report_is_overdue(desk):
     assert "är attesterad" in desk.step(desk.director, "approve").words
 
 
-def test_rule_pay_an_office_of_one_has_the_chair(desk, outbox):
+def test_rule_pay_chair_approves_when_office_has_one_person(desk, outbox):
     desk.users.pop(desk.clerk).closed_at = clock.now()
     desk.write(desk.director)
     assert desk.step(desk.director, "send").status_code == 422
@@ -132,13 +135,13 @@ def test_rule_pay_an_office_of_one_has_the_chair(desk, outbox):
     assert desk.world.chair.person.name in desk.step(desk.director, "check").words
     desk.on("2017-04-10")
     send_due_reminders(desk.session)
-    asked = [one.recipient for one in outbox() if one.heading.startswith("Attestera")]
-    assert asked.count(desk.world.chair.person.email) == 2
+    recipients = [email.recipient for email in outbox() if email.heading.startswith("Attestera")]
+    assert recipients.count(desk.world.chair.person.email) == 2
     assert "Attestera rekvisition 1" in desk.chair.get(desk.home).words
     assert "är attesterad" in desk.step(desk.chair, "approve").words
 
 
-def test_rule_pay_who_wrote_it_does_not_approve_it_though_another_saved_last(desk):
+def test_rule_pay_author_cannot_approve_even_if_another_saved_last(desk):
     desk.write(desk.director, file=invoice())
     desk.write(desk.clerk, purpose="Löner och lokal")
     desk.step(desk.clerk, "send")
@@ -171,9 +174,11 @@ def test_an_office_that_runs_the_initiative_itself_leaves_it_to_the_chairs(desk,
     assert "är granskad" in desk.step(desk.chair, "check").words
 
 
-def test_what_is_wrong_is_named_returned_refused_or_withdrawn(desk, outbox):
+def test_request_is_validated_and_can_be_returned_refused_or_withdrawn(desk, outbox):
     both = desk.write(staff="80 000,01", rent="-5", file=invoice()).words
-    assert all(one in both for one in ("mer än de 80 000 kr", "utan minustecken", "Välj dem igen"))
+    assert all(
+        error in both for error in ("mer än de 80 000 kr", "utan minustecken", "Välj dem igen")
+    )
     assert "Bankgironumret stämmer inte" in desk.write(giro="670-6601").words
     assert "som ett personnummer" in desk.write(purpose="Lön 19121212-1212").words
     desk.write(file=invoice())
@@ -189,7 +194,7 @@ def test_what_is_wrong_is_named_returned_refused_or_withdrawn(desk, outbox):
     desk.step(desk.owner, "withdraw")
 
     desk.checked(uploads=[("Faktura.pdf", PDF)])
-    seen = desk.row.version_id
+    stale_version = desk.row.version_id
     desk.step(desk.director, "return")
     assert "Fel period" in outbox()[-1].body
     assert "Ändra och skicka in rekvisition 2" in desk.owner.get(desk.home).words
@@ -200,7 +205,7 @@ def test_what_is_wrong_is_named_returned_refused_or_withdrawn(desk, outbox):
     assert (desk.row.ore, desk.row.files, desk.row.checked_by) == (22_000 * KR, [], None)
     assert "Stäm av kontot" in desk.step(desk.clerk, "check").words
     assert "stämde av plusgiro" in desk.step(desk.clerk, "check", confirmed="y").words
-    assert "har ändrats" in desk.step(desk.director, "approve", version=seen).words
+    assert "har ändrats" in desk.step(desk.director, "approve", version=stale_version).words
     desk.step(desk.director, "refuse")
     assert "är avslagen" in outbox()[-1].heading
 
@@ -219,11 +224,11 @@ def test_a_payment_that_the_bank_refused_is_stopped_and_can_be_requested_again(d
     assert desk.money.left == 50_000 * KR
     desk.step(desk.clerk, "stop", confirmed="y")
     assert "100 000 kr finns kvar" in desk.owner.get(f"{desk.home}/pengar").words
-    assert sheet(desk.clerk.get(f"{LIST}/lista.xlsx"))[0]["Att betala, kr"] is None
+    assert read_sheet_rows(desk.clerk.get(f"{LIST}/lista.xlsx"))[0]["Att betala, kr"] is None
 
 
 @pytest.mark.both_databases
-def test_rule_pay_clicks_at_once_pay_once(app, desk):
+def test_rule_pay_concurrent_clicks_pay_once(app, desk):
     desk.checked(staff=80_000)
     row_id, version, actor = desk.row.id, desk.row.version_id, desk.actors[desk.director]
     desk.session.commit()
@@ -246,8 +251,8 @@ def test_rule_pay_clicks_at_once_pay_once(app, desk):
             "payment.none_to_list",
         ),
     ):
-        assert list(map(str, at_once(app, act))) == [code, code]
-    assert [one.free for one in desk.money.lines] == [0, 0]
+        assert list(map(str, run_concurrently(app, act))) == [code, code]
+    assert [line.free for line in desk.money.lines] == [0, 0]
     assert len(queries.list_payment_lists(desk.session, 2017)) == 1
 
 
@@ -266,19 +271,19 @@ def test_rule_pay_the_database_refuses_the_same_person_and_later_changes(desk):
     refused("UPDATE payment SET list_id = NULL")
 
 
-def test_the_approver_hears_of_a_final_report_and_of_her_own_organisation(desk):
+def test_approver_is_warned_of_final_report_and_own_organisation(desk):
     desk.found.owner = queries.list_presidium(desk.session)[0].member_organisation
     desk.on("2018-02-01")
     desk.write(giro="670-6600", signatory="Bo Ek")
     desk.step(desk.owner, "send")
     for _ in range(2):
         send_report(desk.session, desk.actors[desk.owner], desk.found, {STAFF: 30_000 * KR})
-    told = desk.chair.get(desk.row.place).words
-    assert "har 30 000 kr använts, men sammanlagt 80 000 kr" in told
-    assert "om du är jävig" in told
+    page_text = desk.chair.get(desk.row.place).words
+    assert "har 30 000 kr använts, men sammanlagt 80 000 kr" in page_text
+    assert "om du är jävig" in page_text
 
 
-def test_the_word_says_to_pay_only_while_it_is_to_be_paid(desk):
+def test_word_document_says_to_pay_only_while_payment_is_due(desk):
     def word():
         return word_text(desk.owner.get(f"{desk.row.place}/rekvisition.docx"))
 
@@ -294,7 +299,7 @@ def test_the_word_says_to_pay_only_while_it_is_to_be_paid(desk):
 
 
 @pytest.mark.both_databases
-def test_rule_o3_marked_reports_and_requests_are_found_by_those_who_read_them(desk, new_client):
+def test_rule_o3_confidential_reports_and_requests_are_searchable_only_by_readers(desk, new_client):
     desk.approved(purpose="Tolkarvoden")
     desk.write(purpose="Tolkutkast", staff="1")
     desk.on("2017-08-01")
@@ -304,26 +309,26 @@ def test_rule_o3_marked_reports_and_requests_are_found_by_those_who_read_them(de
     desk.sign_in(stranger, Role.APPLICANT)
     word = report.answers["happened"].split()[1]
 
-    def found(client):
-        asked = ("q=tolk&visa=rekvisitioner", f"q={word}&visa=rapporter")
+    def open_search_hits(client):
+        search_queries = ("q=tolk&visa=rekvisitioner", f"q={word}&visa=rapporter")
         hits = (
-            client.get(f"/sok?{one}").tree.findall(".//ol[@class='search-hits']/li/a")
-            for one in asked
+            client.get(f"/sok?{query}").tree.findall(".//ol[@class='search-hits']/li/a")
+            for query in search_queries
         )
-        return [client.get(one.get("href")).words for some in hits for one in some]
+        return [client.get(link.get("href")).words for links in hits for link in links]
 
     everybody = (desk.clerk, auditor, desk.owner, desk.chair, stranger)
-    assert [len(found(one)) for one in everybody] == [2, 2, 2, 2, 0]
+    assert [len(open_search_hits(browser)) for browser in everybody] == [2, 2, 2, 2, 0]
     mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", clock.today())
     actor = desk.actors[desk.director]
     register.mark_case(desk.session, actor=actor, case_id=desk.found.case_id, mark=mark)
-    assert [len(found(one)) for one in everybody] == [2, 2, 2, 0, 0]
-    request, read = found(auditor)
+    assert [len(open_search_hits(browser)) for browser in everybody] == [2, 2, 2, 0, 0]
+    request, read = open_search_hits(auditor)
     assert "Tolkarvoden" in request
     assert report.answers["happened"] in read
 
 
-def test_rule_o3_a_marked_request_shows_its_sums_and_not_its_words(desk):
+def test_rule_o3_confidential_request_shows_amounts_but_not_text(desk):
     desk.approved(uploads=[("Faktura.pdf", PDF)])
     place, actor = desk.row.place, desk.actors[desk.director]
     assert "Löner och hyra" in desk.chair.get(place).words
@@ -331,10 +336,12 @@ def test_rule_o3_a_marked_request_shows_its_sums_and_not_its_words(desk):
     register.mark_case(desk.session, actor=actor, case_id=desk.found.case_id, mark=mark)
     assert "Löner och hyra" not in desk.chair.get(place).words
     for file in ("rekvisition.docx", f"underlag/{desk.row.files[0].id}"):
-        answers = [one.get(f"{place}/{file}").status_code for one in (desk.chair, desk.owner)]
-        assert answers == [403, 200]
+        statuses = [
+            browser.get(f"{place}/{file}").status_code for browser in (desk.chair, desk.owner)
+        ]
+        assert statuses == [403, 200]
     assert "100 000 kr" in desk.chair.get("/utbetalningar/insatser").words
-    (year,) = sheet(desk.chair.get("/utbetalningar/insatser.xlsx"))
+    (year,) = read_sheet_rows(desk.chair.get("/utbetalningar/insatser.xlsx"))
     assert (year["Under utbetalning, kr"], year["Kvar, kr"]) == (50_000, 50_000)
 
 

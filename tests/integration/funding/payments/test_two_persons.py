@@ -23,7 +23,7 @@ from app.kernel.database import db
 from tests.factories.economy import KR, STAFF
 from tests.factories.people import PASSWORD, create_person
 from tests.support.oidc_provider import bind, press_eid
-from tests.support.second_factor import enrol, strong
+from tests.support.second_factor import build_signing_credentials, enrol
 
 
 @pytest.fixture
@@ -49,21 +49,23 @@ def confirm(desk, confirmer, candidate, **typed):
     approver = next(
         row for row in queries.list_approvers(desk.session) if row.person_id == person_id
     )
-    data = strong(desk.session, desk.users[confirmer], PASSWORD)
+    data = build_signing_credentials(desk.session, desk.users[confirmer], PASSWORD)
     data |= {"checked": "y", "version": approver.last_entry_id, **typed}
     desk.session.commit()
     return confirmer.post(f"/attestanter/{person_id}", data=data).status_code
 
 
-def type_new_account(desk, typist):
-    asked = RequestContent({STAFF: 40_000 * KR}, "Löner", "Bankgiro", "5050-1055", "Gunvor Hedlund")
+def send_request_with_new_account(desk, typist):
+    request_values = RequestContent(
+        {STAFF: 40_000 * KR}, "Löner", "Bankgiro", "5050-1055", "Gunvor Hedlund"
+    )
     actor, uploads = desk.actors[typist], [("Faktura.csv", b"a;b")]
     row = requesting.save_request(
         desk.session,
         actor=actor,
         initiative=desk.found,
         version=0,
-        content_entered=asked,
+        content_entered=request_values,
         uploads=uploads,
     )
     desk.does(requesting.submit_request, typist, row)
@@ -112,10 +114,10 @@ def test_a_kept_password_link_ends_with_the_confirmation(desk, give_login):
         )
 
 
-def test_whoever_gave_the_owner_a_login_leaves_a_new_account_to_the_approver(desk):
+def test_inviter_of_owner_cannot_confirm_new_account(desk):
     user, clerk = desk.users[desk.owner], desk.actors[desk.clerk]
     accounts.invite(desk.session, actor=clerk, person_id=user.person_id, email=user.email)
-    type_new_account(desk, desk.owner)
+    send_request_with_new_account(desk, desk.owner)
     desk.step(desk.clerk, "check", confirmed="y")
     assert (desk.row.state, desk.row.account_confirmed_by_id) == (RequestState.CHECKED, None)
 
@@ -123,21 +125,21 @@ def test_whoever_gave_the_owner_a_login_leaves_a_new_account_to_the_approver(des
 def test_a_login_cannot_shed_its_giver_by_changing_seats(desk, give_login):
     double = give_login(desk.clerk)
     actor = desk.actors[double]
-    (given,) = list_person_seats(desk.session, actor.person_id)
-    own = organisation.SeatValues(actor.person_id, Role.DIRECTOR, date(2017, 1, 1))
-    organisation.add_seat(desk.session, actor=actor, values=own)
-    desk.session.delete(desk.session.get_one(Seat, given.id))
+    (given_seat,) = list_person_seats(desk.session, actor.person_id)
+    own_seat = organisation.SeatValues(actor.person_id, Role.DIRECTOR, date(2017, 1, 1))
+    organisation.add_seat(desk.session, actor=actor, values=own_seat)
+    desk.session.delete(desk.session.get_one(Seat, given_seat.id))
     possible_users = queries.find_unconfirmed(desk.session)[actor.person_id]
     assert possible_users == {actor.person_id, desk.world.administrator.person_id}
 
 
 def test_a_new_login_does_not_check_for_its_giver_to_approve(desk, give_login):
-    type_new_account(desk, desk.owner)
+    send_request_with_new_account(desk, desk.owner)
     assert desk.step(give_login(desk.clerk), "check", confirmed="y").status_code == 422
     assert desk.row.state is RequestState.SENT
 
 
-def test_a_login_that_a_colleague_has_reset_is_confirmed_anew(desk, give_login):
+def test_login_reset_by_colleague_needs_new_confirmation(desk, give_login):
     desk.checked()
     colleague = give_login(desk.director)
     confirm(desk, desk.clerk, colleague)
@@ -165,10 +167,8 @@ def test_the_first_approver_confirms_one_whom_she_invited_and_never_again(desk, 
 
 
 @pytest.mark.parametrize("through_double", [False, True])
-def test_whoever_typed_a_new_account_leaves_its_confirmation_to_the_approver(
-    desk, give_login, through_double
-):
-    type_new_account(desk, give_login(desk.clerk) if through_double else desk.clerk)
+def test_person_who_typed_new_account_cannot_confirm_it(desk, give_login, through_double):
+    send_request_with_new_account(desk, give_login(desk.clerk) if through_double else desk.clerk)
     desk.step(desk.clerk, "check", confirmed="y")
     assert (desk.row.state, desk.row.account_confirmed_by_id) == (RequestState.CHECKED, None)
     assert desk.step(desk.director, "approve").status_code == 422
@@ -192,7 +192,7 @@ def test_approval_takes_a_second_factor_and_leads_to_adding_one(desk):
     assert desk.row.state is RequestState.CHECKED
 
 
-def test_whoever_set_up_the_association_is_its_first_approver(db_session):
+def test_association_founder_is_first_approver(db_session):
     organisation.set_up(
         db_session,
         facts=organisation.AssociationFacts("Förbundet", "222000-1933", "Älvby"),
@@ -204,7 +204,7 @@ def test_whoever_set_up_the_association_is_its_first_approver(db_session):
     assert [row.is_established for row in queries.list_approvers(db_session)] == [True]
 
 
-def test_those_who_can_confirm_a_login_are_asked_weekly(desk, give_login, outbox, clock):
+def test_possible_confirmers_are_reminded_weekly(desk, give_login, outbox, clock):
     person_id, world = desk.users[give_login(desk.clerk)].person_id, desk.world
     confirmers = {user.email for user in (world.director, world.chair, world.vice_chair)}
 

@@ -14,10 +14,10 @@ from app.funding.preparation.services import opinions, rounds
 from app.kernel.core.actor import Actor, Role
 from tests.factories.applications import create_application
 from tests.factories.people import World, actor_for
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 
-def office(world: World) -> Actor:
+def director_actor(world: World) -> Actor:
     return world.actor(world.director, Role.DIRECTOR)
 
 
@@ -26,33 +26,37 @@ def member(world: World, index: int) -> Actor:
     return actor_for(world.group_users[index], (Role.MEMBER, world.group.id))
 
 
-@kept
-def in_preparation(session: Session, world: World, **values: Any) -> Application:
+@cached_factory
+def create_application_in_preparation(session: Session, world: World, **values: Any) -> Application:
     """Create an application and assign it to the preparation group."""
-    made = create_application(session, state=ApplicationState.REGISTERED)
+    application = create_application(session, state=ApplicationState.REGISTERED)
     rounds.assign_to_group(
-        session, actor=office(world), application_id=made.id, body_id=world.group.id, **values
+        session,
+        actor=director_actor(world),
+        application_id=application.id,
+        body_id=world.group.id,
+        **values,
     )
     session.flush()
-    return made
+    return application
 
 
-def standing(session: Session, application: Application) -> Preparation:
+def get_latest_round(session: Session, application: Application) -> Preparation:
     """Reload and return the application's latest preparation round."""
     session.flush()
     session.expire_all()  # a browser may have written
-    found = queries.find_latest_round(session, application.id)
-    assert found is not None
-    return found
+    preparation = queries.find_latest_round(session, application.id)
+    assert preparation is not None
+    return preparation
 
 
-def opinion_of(session: Session, application: Application, index: int) -> SimpleNamespace:
+def snapshot_opinion(session: Session, application: Application, index: int) -> SimpleNamespace:
     """Return a detached copy of one member organisation's current opinion."""
-    found = standing(session, application).opinions[index]
-    return SimpleNamespace(**vars(found), organisation=found.organisation)
+    opinion = get_latest_round(session, application).opinions[index]
+    return SimpleNamespace(**vars(opinion), organisation=opinion.organisation)
 
 
-def answer(
+def send_opinion_for_member(
     session: Session,
     world: World,
     application: Application,
@@ -63,18 +67,18 @@ def answer(
     text: str = "Behovet är känt.",
 ) -> None:
     """Write and send the opinion of one member organisation."""
-    asked = opinion_of(session, application, index)
+    opinion = snapshot_opinion(session, application, index)
     saved = opinions.save_opinion(
         session,
         actor=member(world, index),
-        opinion_id=asked.id,
-        version=asked.version_id,
+        opinion_id=opinion.id,
+        version=opinion.version_id,
         stance=stance,
         ore=ore,
         text=text,
     )
     session.flush()
     opinions.send_opinion(
-        session, actor=member(world, index), opinion_id=asked.id, version=saved.version_id
+        session, actor=member(world, index), opinion_id=opinion.id, version=saved.version_id
     )
     session.flush()

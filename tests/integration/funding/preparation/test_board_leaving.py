@@ -29,7 +29,7 @@ def world(db_session, clock):
 
 @pytest.fixture
 def application(db_session, world):
-    return board.ready(db_session, world)
+    return board.create_ready_application(db_session, world)
 
 
 def _take_off(session, world, application, _meeting):
@@ -45,7 +45,7 @@ def _remove_item(session, world, application, meeting):
     agenda.remove_item(session, actor=cycle.office(world), meeting=meeting, item_id=item.id)
 
 
-def _point_elsewhere(session, world, application, meeting):
+def _detach_item_from_case(session, world, application, meeting):
     item = agenda_queries.find_item_about_case(
         session, meeting_id=meeting.id, case_id=application.case_id
     )
@@ -66,18 +66,22 @@ def _cancel(session, world, _application, meeting):
 
 
 def _remove_paragraph(session, world, application, meeting):
-    board.opened(session, world, meeting)
-    facts = cycle.facts(session, meeting)
-    row = next(one for one in facts.paragraphs if one.case_id == application.case_id)
+    board.summon_and_open(session, world, meeting)
+    facts = cycle.load_minutes_facts(session, meeting)
+    row = next(
+        paragraph for paragraph in facts.paragraphs if paragraph.case_id == application.case_id
+    )
     writing.remove_paragraph(
         session, actor=cycle.office(world), meeting=meeting, paragraph_id=row.id
     )
 
 
 def _attest_without_decision(session, world, application, meeting):
-    board.opened(session, world, meeting)
-    facts = cycle.facts(session, meeting)
-    row = next(one for one in facts.paragraphs if one.case_id == application.case_id)
+    board.summon_and_open(session, world, meeting)
+    facts = cycle.load_minutes_facts(session, meeting)
+    row = next(
+        paragraph for paragraph in facts.paragraphs if paragraph.case_id == application.case_id
+    )
     outcomes.set_outcome(
         session,
         actor=cycle.office(world),
@@ -85,7 +89,7 @@ def _attest_without_decision(session, world, application, meeting):
         paragraph_id=row.id,
         outcome=Outcome.NOTED,
     )
-    board.attested(session, world, meeting)
+    board.close_and_attest(session, world, meeting)
 
 
 @pytest.mark.parametrize(
@@ -101,7 +105,7 @@ def _attest_without_decision(session, world, application, meeting):
 def test_a_case_that_leaves_the_agenda_is_ready_for_the_board_again(
     db_session, world, application, leave
 ):
-    meeting = board.placed(db_session, world, application)
+    meeting = board.place_on_agenda(db_session, world, application)
     leave(db_session, world, application, meeting)
     assert application.state is ApplicationState.READY_FOR_BOARD
     assert queries.find_proposal(db_session, application.id).meeting_on is None
@@ -109,15 +113,15 @@ def test_a_case_that_leaves_the_agenda_is_ready_for_the_board_again(
 
 
 def test_an_item_with_a_proposed_ruling_keeps_its_case(db_session, world, application):
-    meeting = board.placed(db_session, world, application)
+    meeting = board.place_on_agenda(db_session, world, application)
     with pytest.raises(DomainError, match=r"agenda\.has_ruling"):
-        _point_elsewhere(db_session, world, application, meeting)
+        _detach_item_from_case(db_session, world, application, meeting)
     assert application.state is ApplicationState.ON_AGENDA
 
 
 @pytest.mark.parametrize("leave", [_remove_item, _remove_paragraph])
 def test_a_case_that_is_put_back_is_on_the_agenda_again(db_session, world, application, leave):
-    meeting = board.placed(db_session, world, application)
+    meeting = board.place_on_agenda(db_session, world, application)
     leave(db_session, world, application, meeting)
     db_session.flush()
     (entry,) = list_removal_entries(db_session, meeting.id)
@@ -130,17 +134,15 @@ def test_a_case_that_is_put_back_is_on_the_agenda_again(db_session, world, appli
     assert queries.find_proposal(db_session, application.id).meeting_on == meeting.held_on
 
 
-def test_once_the_meeting_has_begun_only_the_minutes_can_let_the_case_go(
-    db_session, world, application
-):
-    board.opened(db_session, world, board.placed(db_session, world, application))
+def test_case_cannot_be_taken_off_agenda_after_meeting_has_begun(db_session, world, application):
+    board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
     with pytest.raises(DomainError, match=r"board\.meeting_begun"):
         _take_off(db_session, world, application, None)
     assert application.state is ApplicationState.ON_AGENDA
 
 
 def test_a_case_that_another_agenda_still_has_stays_on_the_agenda(db_session, world, application):
-    meeting = board.placed(db_session, world, application)
+    meeting = board.place_on_agenda(db_session, world, application)
     other = create_meeting(db_session, world, held_on=date(2017, 4, 28))
     agenda.add_item(
         db_session,
@@ -158,7 +160,7 @@ def test_a_case_that_another_agenda_still_has_stays_on_the_agenda(db_session, wo
 def test_a_cancelled_meeting_that_is_held_after_all_has_its_cases_back(
     db_session, world, application
 ):
-    meeting = board.placed(db_session, world, application)
+    meeting = board.place_on_agenda(db_session, world, application)
     _cancel(db_session, world, application, meeting)
 
     planning.reinstate_meeting(db_session, actor=cycle.office(world), meeting=meeting)
@@ -168,13 +170,13 @@ def test_a_cancelled_meeting_that_is_held_after_all_has_its_cases_back(
 
 
 def test_a_case_that_another_meeting_has_taken_up_stays_there(db_session, world, application):
-    meeting = board.placed(db_session, world, application)
+    meeting = board.place_on_agenda(db_session, world, application)
     _cancel(db_session, world, application, meeting)
     other = create_meeting(db_session, world, held_on=date(2017, 3, 24))
-    board.placed(db_session, world, application, other)
+    board.place_on_agenda(db_session, world, application, other)
 
     planning.reinstate_meeting(db_session, actor=cycle.office(world), meeting=meeting)
 
-    standing = proposals.list_meetings_with_case(db_session, application)
-    assert [one.meeting_id for one in standing] == [other.id]
+    placements = proposals.list_meetings_with_case(db_session, application)
+    assert [placement.meeting_id for placement in placements] == [other.id]
     assert application.state is ApplicationState.ON_AGENDA

@@ -22,7 +22,11 @@ from app.kernel.core.errors import DomainError
 from tests.factories import board
 from tests.factories.applications import create_application
 from tests.factories.people import create_world
-from tests.integration.funding.preparation.preparing_acts import answer, in_preparation, office
+from tests.integration.funding.preparation.preparing_acts import (
+    create_application_in_preparation,
+    director_actor,
+    send_opinion_for_member,
+)
 
 pytestmark = pytest.mark.usefixtures("clock")
 DAY = date(2017, 2, 10)
@@ -33,58 +37,64 @@ def world(db_session):
     return create_world(db_session, logins=False)
 
 
-def text_of(version):
-    found = docx.Document(BytesIO(files.read_content(version)))
-    cells = [cell.text for table in found.tables for row in table.rows for cell in row.cells]
-    return "\n".join([paragraph.text for paragraph in found.paragraphs] + cells)
+def read_docx_text(version):
+    document = docx.Document(BytesIO(files.read_content(version)))
+    cells = [cell.text for table in document.tables for row in table.rows for cell in row.cells]
+    return "\n".join([paragraph.text for paragraph in document.paragraphs] + cells)
 
 
-def test_the_brief_holds_the_opinions_and_is_made_anew_only_when_something_changed(
-    db_session, world
-):
-    application = in_preparation(db_session, world)
-    answer(db_session, world, application, 0, text="Behovet är känt.")
-    made = briefs.make_brief(db_session, actor=office(world), application_id=application.id)
+def test_brief_contains_opinions_and_is_regenerated_only_after_changes(db_session, world):
+    application = create_application_in_preparation(db_session, world)
+    send_opinion_for_member(db_session, world, application, 0, text="Behovet är känt.")
+    first_version = briefs.make_brief(
+        db_session, actor=director_actor(world), application_id=application.id
+    )
     db_session.flush()
-    again = briefs.make_brief(db_session, actor=office(world), application_id=application.id)
-    assert again is made
-    text = text_of(made).replace("\u00a0", " ")
+    again = briefs.make_brief(
+        db_session, actor=director_actor(world), application_id=application.id
+    )
+    assert again is first_version
+    text = read_docx_text(first_version).replace("\u00a0", " ")
     for words in ("150 000 kr", "Behovet är känt.", "1 av 5 har svarat", "Inte lämnat"):
         assert words in text
 
-    answer(db_session, world, application, 1, stance=Stance.REJECT)
-    later = briefs.make_brief(db_session, actor=office(world), application_id=application.id)
+    send_opinion_for_member(db_session, world, application, 1, stance=Stance.REJECT)
+    later = briefs.make_brief(
+        db_session, actor=director_actor(world), application_id=application.id
+    )
     db_session.flush()
-    assert (later.document_id, later.number) == (made.document_id, 2)
+    assert (later.document_id, later.number) == (first_version.document_id, 2)
     assert queries.find_stored_brief(db_session, application.case_id) is later
 
 
-def test_what_the_board_decided_on_stays_as_it_was(db_session, world):
+def test_brief_is_frozen_after_decision(db_session, world):
     application = create_application(db_session, state=ApplicationState.DECIDED)
-    act = {"actor": office(world), "application_id": application.id}
-    made = briefs.make_brief(db_session, **act)
+    kwargs = {"actor": director_actor(world), "application_id": application.id}
+    version = briefs.make_brief(db_session, **kwargs)
     application.organisation = "Sökandens nya namn"
     db_session.flush()
 
-    assert briefs.make_brief(db_session, **act) is made
-    assert briefs.build_brief(db_session, application) == made.data
+    assert briefs.make_brief(db_session, **kwargs) is version
+    assert briefs.build_brief(db_session, application) == version.data
 
 
 def test_the_brief_of_what_was_never_prepared_says_so(db_session, world):
     application = create_application(db_session, state=ApplicationState.READY_FOR_BOARD)
-    made = briefs.make_brief(db_session, actor=office(world), application_id=application.id)
-    assert "inte beretts i någon grupp" in text_of(made)
+    version = briefs.make_brief(
+        db_session, actor=director_actor(world), application_id=application.id
+    )
+    assert "inte beretts i någon grupp" in read_docx_text(version)
 
     draft = create_application(db_session)
     with pytest.raises(DomainError, match=r"preparation\.no_case"):
-        briefs.make_brief(db_session, actor=office(world), application_id=draft.id)
+        briefs.make_brief(db_session, actor=director_actor(world), application_id=draft.id)
 
 
 def test_rule_frame_the_brief_shows_the_room_and_the_proposal(db_session, world):
     db_session.add(FundFrame(year=2017, ore=10_000_000, source="Budget 2017"))
-    application = in_preparation(db_session, world)
-    text = text_of(
-        briefs.make_brief(db_session, actor=office(world), application_id=application.id)
+    application = create_application_in_preparation(db_session, world)
+    text = read_docx_text(
+        briefs.make_brief(db_session, actor=director_actor(world), application_id=application.id)
     ).replace("\u00a0", " ")
     assert "Förslaget skrivs när" in text
     for words in ("100 000 kr", "−50 000 kr", "Räcker inte", "Ram saknas"):
@@ -102,8 +112,8 @@ def test_rule_frame_the_brief_shows_the_room_and_the_proposal(db_session, world)
         )
     )
     db_session.flush()
-    text = text_of(
-        briefs.make_brief(db_session, actor=office(world), application_id=application.id)
+    text = read_docx_text(
+        briefs.make_brief(db_session, actor=director_actor(world), application_id=application.id)
     )
     assert "avslå" in text
     assert "Förslaget skrivs när" not in text
@@ -112,10 +122,10 @@ def test_rule_frame_the_brief_shows_the_room_and_the_proposal(db_session, world)
 def test_rule_frame_all_columns_of_the_brief_have_one_basis(db_session, world):
     """Other applications on the agenda are deducted both before and after this one."""
     db_session.add(FundFrame(year=2017, ore=500_000_000, source="Budget 2017"))
-    other = board.ready(db_session, world)
+    other = board.create_ready_application(db_session, world)
     board.propose(db_session, world, other, DecisionKind.GRANT_IN_PART, amounts={(2017, 0): 700_00})
-    meeting = board.placed(db_session, world, other)
-    application = board.ready(db_session, world)
+    meeting = board.place_on_agenda(db_session, world, other)
+    application = board.create_ready_application(db_session, world)
 
     def money():
         row = briefs.build_brief(db_session, application)["ram"][0]
@@ -125,7 +135,7 @@ def test_rule_frame_all_columns_of_the_brief_have_one_basis(db_session, world):
     assert money() == expected
     board.propose(db_session, world, application)
     assert money() == expected
-    board.placed(db_session, world, application, meeting)
+    board.place_on_agenda(db_session, world, application, meeting)
     assert money() == expected
 
 
@@ -144,10 +154,10 @@ def test_rule_frame_all_columns_of_the_brief_have_one_basis(db_session, world):
         (Stance.GRANT_IN_PART, 5_00, "med högst 5 kr", "LSG tillstyrker ansökan delvis"),
     ],
 )
-def test_where_a_group_stands_reads_as_a_clause_and_as_a_sentence(stance, ore, clause, sentence):
-    found = Preparation(body=Body(name="LSG"), position=stance, position_ore=ore)
-    assert clause in format_position_clause(found, "Vägen vidare").replace("\u00a0", " ")
-    assert sentence in found.sentence.replace("\u00a0", " ")
+def test_group_position_is_worded_as_clause_and_sentence(stance, ore, clause, sentence):
+    preparation = Preparation(body=Body(name="LSG"), position=stance, position_ore=ore)
+    assert clause in format_position_clause(preparation, "Vägen vidare").replace("\u00a0", " ")
+    assert sentence in preparation.sentence.replace("\u00a0", " ")
 
 
 def test_a_brief_without_answers_leaves_out_what_is_not_known(db_session, world):

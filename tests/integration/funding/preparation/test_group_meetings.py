@@ -25,12 +25,12 @@ from app.meetings.agenda.queries import agenda
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_body, create_world
 from tests.integration.funding.preparation.preparing_acts import (
-    answer,
-    in_preparation,
+    create_application_in_preparation,
+    director_actor,
+    get_latest_round,
     member,
-    office,
-    opinion_of,
-    standing,
+    send_opinion_for_member,
+    snapshot_opinion,
 )
 
 pytestmark = pytest.mark.usefixtures("clock")
@@ -44,17 +44,21 @@ def world(db_session):
 
 @pytest.fixture
 def meeting(db_session, world):
-    made = opinions.create_meeting(
-        db_session, actor=office(world), body_id=world.group.id, held_on=DAY, place="Hörnellgatan"
+    group_meeting = opinions.create_meeting(
+        db_session,
+        actor=director_actor(world),
+        body_id=world.group.id,
+        held_on=DAY,
+        place="Hörnellgatan",
     )
     db_session.flush()
-    return made
+    return group_meeting
 
 
-def save(db_session, world, meeting, **values):
+def save_meeting(db_session, world, meeting, **values):
     opinions.save_meeting(
         db_session,
-        actor=office(world),
+        actor=director_actor(world),
         meeting_id=meeting.id,
         **{
             "version": meeting.version_id,
@@ -73,78 +77,78 @@ def mark_confidential(application):
     application.case.confidentiality_marked_on = DAY
 
 
-def treated(db_session, world, meeting):
-    application = in_preparation(db_session, world)
+def add_application_to_meeting(db_session, world, meeting):
+    application = create_application_in_preparation(db_session, world)
     opinions.add_matter(
         db_session,
-        actor=office(world),
+        actor=director_actor(world),
         meeting_id=meeting.id,
-        preparation_id=standing(db_session, application).id,
+        preparation_id=get_latest_round(db_session, application).id,
     )
     db_session.flush()
     return application
 
 
-def text_of(version):
-    found = docx.Document(BytesIO(files.read_content(version)))
-    cells = [cell.text for table in found.tables for row in table.rows for cell in row.cells]
-    return "\n".join([paragraph.text for paragraph in found.paragraphs] + cells)
+def read_docx_text(version):
+    document = docx.Document(BytesIO(files.read_content(version)))
+    cells = [cell.text for table in document.tables for row in table.rows for cell in row.cells]
+    return "\n".join([paragraph.text for paragraph in document.paragraphs] + cells)
 
 
 def test_a_group_meets_once_a_day(db_session, world, meeting):
     for values in ({"held_on": DAY}, {"held_on": DAY, "place": "Annanstans"}):
         with pytest.raises(DomainError, match=r"group\.day_taken"):
             opinions.create_meeting(
-                db_session, actor=office(world), body_id=world.group.id, **values
+                db_session, actor=director_actor(world), body_id=world.group.id, **values
             )
     other = opinions.create_meeting(
-        db_session, actor=office(world), body_id=world.group.id, held_on=date(2017, 2, 11)
+        db_session, actor=director_actor(world), body_id=world.group.id, held_on=date(2017, 2, 11)
     )
     with pytest.raises(DomainError, match=r"group\.day_taken"):
-        save(db_session, world, other, held_on=DAY)
+        save_meeting(db_session, world, other, held_on=DAY)
     with pytest.raises(DomainError, match=r"preparation\.not_preparatory"):
         opinions.create_meeting(
-            db_session, actor=office(world), body_id=world.board.id, held_on=DAY
+            db_session, actor=director_actor(world), body_id=world.board.id, held_on=DAY
         )
 
 
 def test_two_who_write_the_notes_see_both_texts(db_session, world, meeting):
     old = meeting.version_id
-    save(db_session, world, meeting, other_points="Det ena")
+    save_meeting(db_session, world, meeting, other_points="Det ena")
     with pytest.raises(EditConflict) as conflict:
-        save(db_session, world, meeting, version=old, other_points="Det andra")
+        save_meeting(db_session, world, meeting, version=old, other_points="Det andra")
 
     assert conflict.value.fields[-1] == ("other_points", "Övriga punkter", "Det andra", "Det ena")
 
 
 def test_rule_f4_no_personal_number_in_the_notes(db_session, world, meeting):
     with pytest.raises(DomainError, match=r"opinion\.personal_number"):
-        save(db_session, world, meeting, other_points="850709-9805")
+        save_meeting(db_session, world, meeting, other_points="850709-9805")
 
 
 def test_a_matter_is_taken_up_in_its_own_group_and_off_again(db_session, world, meeting):
-    application = treated(db_session, world, meeting)
-    found = standing(db_session, application)
-    assert found.meets_on == DAY
+    application = add_application_to_meeting(db_session, world, meeting)
+    preparation = get_latest_round(db_session, application)
+    assert preparation.meets_on == DAY
     assert queries.list_addable_rounds(db_session, meeting) == []
-    values = {"actor": office(world), "preparation_id": found.id}
+    values = {"actor": director_actor(world), "preparation_id": preparation.id}
     opinions.remove_matter(db_session, meeting_id=meeting.id, **values)
     db_session.flush()
-    assert queries.list_addable_rounds(db_session, meeting) == [found]
+    assert queries.list_addable_rounds(db_session, meeting) == [preparation]
     with pytest.raises(DomainError, match=r"group\.matter_elsewhere"):
         opinions.remove_matter(db_session, meeting_id=meeting.id, **values)
 
     other = create_body(db_session, "Utvecklingsgruppen", BodyKind.PREPARATORY)
     elsewhere = opinions.create_meeting(
-        db_session, actor=office(world), body_id=other.id, held_on=DAY
+        db_session, actor=director_actor(world), body_id=other.id, held_on=DAY
     )
     with pytest.raises(DomainError, match=r"group\.matter_elsewhere"):
         opinions.add_matter(db_session, meeting_id=elsewhere.id, **values)
 
 
-def test_the_report_says_who_was_there_and_where_the_group_stands(db_session, world, meeting):
-    application = treated(db_session, world, meeting)
-    recused = opinion_of(db_session, application, 4)
+def test_report_lists_attendees_and_group_position(db_session, world, meeting):
+    application = add_application_to_meeting(db_session, world, meeting)
+    recused = snapshot_opinion(db_session, application, 4)
     opinions.recuse(
         db_session,
         actor=member(world, 4),
@@ -154,24 +158,24 @@ def test_the_report_says_who_was_there_and_where_the_group_stands(db_session, wo
     )
     rounds.set_position(
         db_session,
-        actor=office(world),
+        actor=director_actor(world),
         application_id=application.id,
-        version=standing(db_session, application).version_id,
+        version=get_latest_round(db_session, application).version_id,
         stance=Stance.GRANT_IN_PART,
         ore=45_000_000,
         text="Tre år räcker.",
         notes="- Behovet är stort",
     )
-    save(
+    save_meeting(
         db_session,
         world,
         meeting,
         absent="Gun Gruppmanb, Försäkringskassan",
         other_points="Nästa möte är i april.",
     )
-    made = opinions.make_report(db_session, actor=office(world), meeting_id=meeting.id)
+    report = opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
     db_session.flush()
-    text = text_of(made)
+    text = read_docx_text(report)
 
     for words in (
         "Gun Gruppmana, Arbetsförmedlingen",
@@ -189,12 +193,12 @@ def test_the_report_says_who_was_there_and_where_the_group_stands(db_session, wo
 
 
 def test_a_later_report_is_a_new_version_of_the_same_document(db_session, world, meeting):
-    treated(db_session, world, meeting)
-    save(db_session, world, meeting)
-    first = opinions.make_report(db_session, actor=office(world), meeting_id=meeting.id)
+    add_application_to_meeting(db_session, world, meeting)
+    save_meeting(db_session, world, meeting)
+    first = opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
     db_session.flush()
     db_session.expire(meeting)
-    second = opinions.make_report(db_session, actor=office(world), meeting_id=meeting.id)
+    second = opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
 
     assert (second.document_id, second.number) == (first.document_id, 2)
 
@@ -202,8 +206,8 @@ def test_a_later_report_is_a_new_version_of_the_same_document(db_session, world,
 def test_the_latest_report_is_offered_to_the_item_of_that_kind_with_its_secrecy(
     db_session, world, meeting
 ):
-    application = treated(db_session, world, meeting)
-    save(db_session, world, meeting)
+    application = add_application_to_meeting(db_session, world, meeting)
+    save_meeting(db_session, world, meeting)
     board_meeting = create_meeting(db_session, world)
     by_heading, by_kind = board_meeting.items[:2]
     by_heading.heading, by_kind.kind = "Rapport från LSG", ItemKind.GROUP_REPORT
@@ -214,7 +218,7 @@ def test_the_latest_report_is_offered_to_the_item_of_that_kind_with_its_secrecy(
         return [(offer.item_id, offer.file_version_id, offer.secrecy) for offer in offers]
 
     assert list_offers() == []
-    report = opinions.make_report(db_session, actor=office(world), meeting_id=meeting.id)
+    report = opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
     assert list_offers() == [(by_kind.id, report.id, "")]
     mark_confidential(application)
     assert list_offers() == [(by_kind.id, report.id, "26 kap. 1 § OSL")]
@@ -224,7 +228,7 @@ def test_the_latest_report_is_offered_to_the_item_of_that_kind_with_its_secrecy(
 def test_members_without_a_login_are_locked_out_only_of_a_confidential_application(
     db_session, world
 ):
-    application = in_preparation(db_session, world)
+    application = create_application_in_preparation(db_session, world)
 
     ordinary = check_request(db_session, application, [world.group.id])
     mark_confidential(application)
@@ -234,26 +238,24 @@ def test_members_without_a_login_are_locked_out_only_of_a_confidential_applicati
 
 
 def test_a_meeting_without_matters_gets_a_case_of_its_own_once(db_session, world, meeting):
-    save(db_session, world, meeting)
-    made = opinions.make_report(db_session, actor=office(world), meeting_id=meeting.id)
+    save_meeting(db_session, world, meeting)
+    report = opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
     db_session.flush()
-    cases = queries.list_case_ids_with_document(db_session, made.document_id)
+    cases = queries.list_case_ids_with_document(db_session, report.document_id)
     db_session.expire(meeting)
-    opinions.make_report(db_session, actor=office(world), meeting_id=meeting.id)
+    opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
     db_session.flush()
 
     assert len(cases) == 1
-    assert queries.list_case_ids_with_document(db_session, made.document_id) == cases
+    assert queries.list_case_ids_with_document(db_session, report.document_id) == cases
 
 
-def test_a_report_waits_for_the_meeting_and_for_those_who_were_there(
-    db_session, world, meeting, clock
-):
+def test_report_requires_attendees_and_past_meeting_date(db_session, world, meeting, clock):
     with pytest.raises(DomainError, match=r"group\.nobody_present"):
-        opinions.make_report(db_session, actor=office(world), meeting_id=meeting.id)
-    save(db_session, world, meeting, held_on=date(2017, 3, 1))
+        opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
+    save_meeting(db_session, world, meeting, held_on=date(2017, 3, 1))
     with pytest.raises(DomainError, match=r"group\.in_future"):
-        opinions.make_report(db_session, actor=office(world), meeting_id=meeting.id)
+        opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
 
 
 def test_what_is_not_there_is_not_found(db_session, world):
@@ -262,49 +264,49 @@ def test_what_is_not_there_is_not_found(db_session, world):
             missing(db_session, 999_999)
 
 
-def address_of(meeting, rest=""):
-    return f"/ansokningar/grupper/{meeting.id}{rest}"
+def meeting_url(meeting, suffix=""):
+    return f"/ansokningar/grupper/{meeting.id}{suffix}"
 
 
 def test_the_office_notes_a_meeting_and_makes_the_report(client, sign_in, db_session, world):
     sign_in(client, world.director)
     assert "Inga möten ännu" in client.get("/ansokningar/grupper").words
     page = client.get("/ansokningar/grupper/ny")
-    made = client.post("/ansokningar/grupper/ny", data=page.form() | {"held_on": "2017-02-10"})
+    response = client.post("/ansokningar/grupper/ny", data=page.form() | {"held_on": "2017-02-10"})
     meeting = db_session.query(GroupMeeting).one()
-    page = client.get(made.location)
+    page = client.get(response.location)
     values = page.form(action="")
     assert len(values["seated"]) == 5
     values["seated"] = values["seated"][:3]
     saved = client.post(
-        address_of(meeting), data=values | {"others": "Ann Ek, Norrsele kommun", "place": "Älvby"}
+        meeting_url(meeting), data=values | {"others": "Ann Ek, Norrsele kommun", "place": "Älvby"}
     )
     assert saved.status_code == 303
     db_session.expire_all()
     assert meeting.present.splitlines()[-1] == "Ann Ek, Norrsele kommun"
     assert len(meeting.absent.splitlines()) == 2
 
-    report = client.get(address_of(meeting, "/rapport"))
+    report = client.get(meeting_url(meeting, "/rapport"))
     assert "Ann Ek" in report.words
-    assert client.get(address_of(meeting, "/rapport.docx")).status_code == 404
-    client.post(address_of(meeting, "/rapport"))
-    assert "och registrerad" in client.get(address_of(meeting, "/rapport")).words
-    assert client.get(address_of(meeting, "/rapport.docx")).status_code == 200
+    assert client.get(meeting_url(meeting, "/rapport.docx")).status_code == 404
+    client.post(meeting_url(meeting, "/rapport"))
+    assert "och registrerad" in client.get(meeting_url(meeting, "/rapport")).words
+    assert client.get(meeting_url(meeting, "/rapport.docx")).status_code == 200
     assert "Rapport gjord" in client.get("/ansokningar/grupper").words
     client.post(
-        address_of(meeting),
-        data=client.get(address_of(meeting)).form(action="") | {"place": "Norrsele"},
+        meeting_url(meeting),
+        data=client.get(meeting_url(meeting)).form(action="") | {"place": "Norrsele"},
     )
-    assert "Något har ändrats" in client.get(address_of(meeting, "/rapport")).words
+    assert "Något har ändrats" in client.get(meeting_url(meeting, "/rapport")).words
 
 
 def test_somebody_who_has_changed_her_name_is_still_present_once(
     client, sign_in, db_session, world, meeting
 ):
     sign_in(client, world.director)
-    client.post(address_of(meeting), data=client.get(address_of(meeting)).form(action=""))
+    client.post(meeting_url(meeting), data=client.get(meeting_url(meeting)).form(action=""))
     world.group_users[0].person.family_name = "Nyhlén"
-    client.post(address_of(meeting), data=client.get(address_of(meeting)).form(action=""))
+    client.post(meeting_url(meeting), data=client.get(meeting_url(meeting)).form(action=""))
     db_session.expire_all()
     assert (len(meeting.present.splitlines()), meeting.absent) == (5, "")
     assert "Nyhlén" in meeting.present
@@ -312,7 +314,7 @@ def test_somebody_who_has_changed_her_name_is_still_present_once(
 
 def test_a_refused_report_says_why(client, sign_in, world, meeting):
     sign_in(client, world.director)
-    answered = client.post(address_of(meeting, "/rapport"))
+    answered = client.post(meeting_url(meeting, "/rapport"))
     assert answered.status_code == 422
     assert "Fyll i vilka som var med" in answered.words
 
@@ -326,34 +328,34 @@ def test_the_day_of_another_meeting_is_refused_beside_the_field(client, sign_in,
 
 
 def test_a_matter_is_taken_up_and_off_on_the_page(client, sign_in, db_session, world, meeting):
-    application = in_preparation(db_session, world)
+    application = create_application_in_preparation(db_session, world)
     sign_in(client, world.director)
-    page = client.get(address_of(meeting))
-    values = page.form(action=address_of(meeting, "/arende"))
-    client.post(address_of(meeting, "/arende"), data=values)
-    page = client.get(address_of(meeting))
+    page = client.get(meeting_url(meeting))
+    values = page.form(action=meeting_url(meeting, "/arende"))
+    client.post(meeting_url(meeting, "/arende"), data=values)
+    page = client.get(meeting_url(meeting))
     assert "1. Vägen vidare" in page.words
-    number = standing(db_session, application).id
-    client.post(address_of(meeting, "/arende"), data={"do": f"remove:{number}"})
-    assert "Inga ärenden ännu" in client.get(address_of(meeting)).words
-    assert client.post(address_of(meeting, "/arende"), data={"do": "add"}).status_code == 404
+    number = get_latest_round(db_session, application).id
+    client.post(meeting_url(meeting, "/arende"), data={"do": f"remove:{number}"})
+    assert "Inga ärenden ännu" in client.get(meeting_url(meeting)).words
+    assert client.post(meeting_url(meeting, "/arende"), data={"do": "add"}).status_code == 404
 
 
-def test_two_who_write_at_once_meet_both_texts_and_go_on(
+def test_concurrent_meeting_edits_conflict_and_can_be_resubmitted(
     client, new_client, sign_in, db_session, world, meeting
 ):
     sign_in(client, world.director)
     other = new_client()
     sign_in(other, world.administrator)
-    mine = client.get(address_of(meeting)).form(action="")
-    theirs = other.get(address_of(meeting)).form(action="")
-    client.post(address_of(meeting), data=mine | {"other_points": "Det ena"})
+    first_form = client.get(meeting_url(meeting)).form(action="")
+    second_form = other.get(meeting_url(meeting)).form(action="")
+    client.post(meeting_url(meeting), data=first_form | {"other_points": "Det ena"})
     conflict = other.post(
-        address_of(meeting),
-        data=theirs | {"other_points": "Det andra", "seated": theirs["seated"][:1]},
+        meeting_url(meeting),
+        data=second_form | {"other_points": "Det andra", "seated": second_form["seated"][:1]},
     )
     assert conflict.status_code == 409
-    assert other.post(address_of(meeting), data=conflict.form()).status_code == 303
+    assert other.post(meeting_url(meeting), data=conflict.form()).status_code == 303
     db_session.expire_all()
     assert meeting.other_points == "Det andra"
     assert meeting.present == "Gun Gruppmana, Arbetsförmedlingen"
@@ -363,9 +365,9 @@ def test_an_older_page_keeps_as_present_one_who_has_got_another_name(
     client, sign_in, db_session, world, meeting
 ):
     sign_in(client, world.director)
-    older = client.get(address_of(meeting)).form(action="")
+    older = client.get(meeting_url(meeting)).form(action="")
     world.group_users[0].person.family_name = "Nygift"
-    assert client.post(address_of(meeting), data=older | {"place": "Lycksele"}).status_code == 303
+    assert client.post(meeting_url(meeting), data=older | {"place": "Lycksele"}).status_code == 303
     db_session.expire_all()
     assert ("Gun Nygift" in meeting.present, meeting.absent) == (True, "")
 
@@ -373,30 +375,30 @@ def test_an_older_page_keeps_as_present_one_who_has_got_another_name(
 def test_the_group_reads_its_meetings_and_no_others(client, sign_in, db_session, world, meeting):
     other = create_body(db_session, "Utvecklingsgruppen", BodyKind.PREPARATORY)
     elsewhere = opinions.create_meeting(
-        db_session, actor=office(world), body_id=other.id, held_on=DAY
+        db_session, actor=director_actor(world), body_id=other.id, held_on=DAY
     )
     db_session.flush()
-    application = treated(db_session, world, meeting)
+    application = add_application_to_meeting(db_session, world, meeting)
     sign_in(client, world.group_users[0])
     page = client.get("/ansokningar/grupper")
     assert "LSG" in page.words
     assert "Utvecklingsgruppen" not in page.words
-    assert "Vägen vidare" in client.get(address_of(meeting)).words
-    assert "har inte tagit ställning" not in client.get(address_of(meeting)).words
-    assert client.get(address_of(meeting, "/rapport")).status_code == 404
-    answer(db_session, world, application, 0)
-    assert "LSG har inte tagit ställning." in client.get(address_of(meeting)).words
-    assert client.get(address_of(meeting, "/rapport")).status_code == 200
-    assert client.post(address_of(meeting), data={"place": "x"}).status_code == 404
-    assert client.post(address_of(meeting, "/arende")).status_code == 403
+    assert "Vägen vidare" in client.get(meeting_url(meeting)).words
+    assert "har inte tagit ställning" not in client.get(meeting_url(meeting)).words
+    assert client.get(meeting_url(meeting, "/rapport")).status_code == 404
+    send_opinion_for_member(db_session, world, application, 0)
+    assert "LSG har inte tagit ställning." in client.get(meeting_url(meeting)).words
+    assert client.get(meeting_url(meeting, "/rapport")).status_code == 200
+    assert client.post(meeting_url(meeting), data={"place": "x"}).status_code == 404
+    assert client.post(meeting_url(meeting, "/arende")).status_code == 403
     for rest in ("", "/rapport", "/rapport.docx"):
-        assert client.get(address_of(elsewhere, rest)).status_code == 404
+        assert client.get(meeting_url(elsewhere, rest)).status_code == 404
 
 
 def test_notes_saved_as_they_were_leave_nothing_in_the_log(db_session, world, meeting):
-    save(db_session, world, meeting)
+    save_meeting(db_session, world, meeting)
     before = len(audit_log.list_entries(db_session, meeting))
-    save(db_session, world, meeting)
+    save_meeting(db_session, world, meeting)
     assert len(audit_log.list_entries(db_session, meeting)) == before
 
 

@@ -15,7 +15,11 @@ from app.funding.rulings.services import proposals
 from app.kernel.core.errors import DomainError
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_world
-from tests.integration.funding.preparation.preparing_acts import answer, office, standing
+from tests.integration.funding.preparation.preparing_acts import (
+    director_actor,
+    get_latest_round,
+    send_opinion_for_member,
+)
 
 pytestmark = pytest.mark.usefixtures("clock")
 
@@ -26,8 +30,8 @@ def world(db_session):
 
 
 def take_position(session, world, application, stance=Stance.GRANT, **values):
-    version = standing(session, application).version_id
-    about = {"actor": office(world), "application_id": application.id}
+    version = get_latest_round(session, application).version_id
+    about = {"actor": director_actor(world), "application_id": application.id}
     rounds.set_position(session, **about, version=version, stance=stance, **values)
 
 
@@ -35,7 +39,7 @@ def propose(session, world, application):
     ruling = Ruling(
         DecisionKind.GRANT, get_full_amounts(rulings.list_applied_lines(session, application.id))
     )
-    about = {"actor": office(world), "application_id": application.id}
+    about = {"actor": director_actor(world), "application_id": application.id}
     proposals.save_proposal(session, **about, version=0, wanted=ruling)
 
 
@@ -59,7 +63,7 @@ def test_each_next_step_leads_on_and_the_agenda_closes_the_preparation(
 
     page = client.get(f"{base}/dagordning")
     assert client.post(f"{base}/dagordning", data=page.form()).status_code == 303
-    assert not standing(db_session, application).open
+    assert not get_latest_round(db_session, application).open
     assert application.state is ApplicationState.ON_AGENDA
 
 
@@ -76,7 +80,10 @@ def test_without_a_position_the_agenda_page_leads_to_it(
     assert not agenda.list_waiting_matters(db_session)
     with pytest.raises(DomainError, match=r"transition\.blocked"):
         agenda.put_on_agenda(
-            db_session, actor=office(world), application_id=application.id, meeting_id=meeting.id
+            db_session,
+            actor=director_actor(world),
+            application_id=application.id,
+            meeting_id=meeting.id,
         )
 
 
@@ -86,13 +93,13 @@ def test_the_meetings_own_page_can_take_it_up(db_session, world, application):
     propose(db_session, world, application)
 
     assert lifecycle.call_up_matter(
-        db_session, actor=office(world), meeting_id=meeting.id, case_id=application.case_id
+        db_session, actor=director_actor(world), meeting_id=meeting.id, case_id=application.case_id
     )
-    assert not standing(db_session, application).open
+    assert not get_latest_round(db_session, application).open
     assert application.state is ApplicationState.ON_AGENDA
 
 
-def test_one_press_proposes_the_rejection_that_the_group_stands_for(
+def test_proposal_is_prefilled_with_groups_rejection(
     client, sign_in, db_session, world, application
 ):
     take_position(db_session, world, application, Stance.REJECT, text="Överlappar annan insats.")
@@ -130,10 +137,10 @@ def test_a_total_is_left_to_be_divided_and_another_total_is_pointed_out(
 def test_nobody_is_waited_for_once_the_preparation_is_closed(
     client, sign_in, db_session, world, application
 ):
-    answer(db_session, world, application, 0)
+    send_opinion_for_member(db_session, world, application, 0)
     take_position(db_session, world, application)
     sign_in(client, world.director)
-    meeting_url = f"/ansokningar/grupper/{standing(db_session, application).meeting_id}"
+    meeting_url = f"/ansokningar/grupper/{get_latest_round(db_session, application).meeting_id}"
 
     def count_words():
         pages = (
@@ -142,5 +149,5 @@ def test_nobody_is_waited_for_once_the_preparation_is_closed(
         return [(page.words.count("Väntar"), page.words.count("Inte lämnat")) for page in pages]
 
     assert count_words() == [(4, 0), (4, 0)]
-    rounds.close_round(db_session, actor=office(world), application_id=application.id)
+    rounds.close_round(db_session, actor=director_actor(world), application_id=application.id)
     assert count_words() == [(0, 4), (0, 4)]

@@ -22,11 +22,11 @@ from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text.sensitive import SensitiveKind
 from tests.factories.people import create_world
 from tests.integration.funding.preparation.preparing_acts import (
-    answer,
-    in_preparation,
-    office,
-    opinion_of,
-    standing,
+    create_application_in_preparation,
+    director_actor,
+    get_latest_round,
+    send_opinion_for_member,
+    snapshot_opinion,
 )
 
 pytestmark = pytest.mark.usefixtures("clock")
@@ -43,7 +43,9 @@ def world(db_session):
 
 @pytest.fixture
 def application(db_session, world):
-    return in_preparation(db_session, world, due_on=date(2017, 2, 20), notify=True)
+    return create_application_in_preparation(
+        db_session, world, due_on=date(2017, 2, 20), notify=True
+    )
 
 
 def list_links(session, recipient="gun@af.example"):
@@ -52,7 +54,9 @@ def list_links(session, recipient="gun@af.example"):
 
 
 def test_the_link_leads_to_a_sent_opinion(client, db_session, world, application):
-    answer(db_session, world, application, 2, stance=Stance.REJECT, text=OTHERS_TEXT)
+    send_opinion_for_member(
+        db_session, world, application, 2, stance=Stance.REJECT, text=OTHERS_TEXT
+    )
     (url,) = list_links(db_session)
     page = client.get(url)
     assert page.headers["Referrer-Policy"] == "strict-origin"
@@ -64,7 +68,7 @@ def test_the_link_leads_to_a_sent_opinion(client, db_session, world, application
     assert OTHERS_TEXT in sent.text
     assert client.post(url, data={"stance": "Avstyrker", "text": "Nej."}).status_code == 422
 
-    opinion = opinion_of(db_session, application, 0)
+    opinion = snapshot_opinion(db_session, application, 0)
     assert (opinion.state, opinion.stance) == (OpinionState.SENT, Stance.GRANT)
     assert opinion.given_by_id == world.group_users[0].person_id
     assert client.get(f"{url}?medlem={world.members[1].id}").status_code == 404
@@ -72,19 +76,21 @@ def test_the_link_leads_to_a_sent_opinion(client, db_session, world, application
 
 
 def test_a_recusal_by_link_shows_nothing_of_the_others(client, db_session, world, application):
-    answer(db_session, world, application, 2, stance=Stance.REJECT, text=OTHERS_TEXT)
+    send_opinion_for_member(
+        db_session, world, application, 2, stance=Stance.REJECT, text=OTHERS_TEXT
+    )
     (url,) = list_links(db_session)
     page = client.post(url, data={"stance": "Jäv", "ground": "party"}, follow_redirects=True)
 
-    assert opinion_of(db_session, application, 0).state is OpinionState.RECUSED
+    assert snapshot_opinion(db_session, application, 0).state is OpinionState.RECUSED
     assert OTHERS_TEXT not in page.text
 
 
 def test_a_reminder_has_its_own_link_and_no_secret_is_stored(
     client, db_session, world, application
 ):
-    key = ("preparation", standing(db_session, application).id)
-    reminders.send_reminders(db_session, actor=office(world), keys=[key])
+    key = ("preparation", get_latest_round(db_session, application).id)
+    reminders.send_reminders(db_session, actor=director_actor(world), keys=[key])
     urls = list_links(db_session)
     assert [client.get(url).status_code for url in urls] == [200, 200]
 
@@ -98,15 +104,15 @@ def test_a_reminder_has_its_own_link_and_no_secret_is_stored(
 
 
 def close_and_reopen(session, world, application):
-    about = {"actor": office(world), "application_id": application.id}
-    version = standing(session, application).version_id
+    about = {"actor": director_actor(world), "application_id": application.id}
+    version = get_latest_round(session, application).version_id
     rounds.set_position(session, **about, version=version, stance=Stance.GRANT)
     rounds.close_round(session, **about)
     rounds.reopen_preparation(session, **about)
 
 
 def begin_new_round(session, world, application):
-    about = {"actor": office(world), "application_id": application.id}
+    about = {"actor": director_actor(world), "application_id": application.id}
     rounds.assign_to_group(session, **about, body_id=world.group.id)
 
 
@@ -132,7 +138,7 @@ def mark_case(_session, _world, application):
 @pytest.mark.parametrize(
     "change", [close_and_reopen, begin_new_round, end_seat, change_address, close_login, mark_case]
 )
-def test_the_link_ends(client, db_session, world, application, change):
+def test_link_is_invalidated_by_change(client, db_session, world, application, change):
     (url,) = list_links(db_session)
     change(db_session, world, application)
 
@@ -141,13 +147,13 @@ def test_the_link_ends(client, db_session, world, application, change):
     assert application.name not in page.text
     assert client.get(f"{url}/bilaga/1").status_code == 410
     assert client.post(url, data={"stance": "Tillstyrker"}).status_code == 410
-    assert opinion_of(db_session, application, 0).state is OpinionState.OPEN
+    assert snapshot_opinion(db_session, application, 0).state is OpinionState.OPEN
 
 
 def test_a_marked_application_gets_no_new_link(db_session, world, application):
     mark_case(db_session, world, application)
     assert rounds.resend_opinion_request(
-        db_session, actor=office(world), application_id=application.id
+        db_session, actor=director_actor(world), application_id=application.id
     )
     assert len(list_links(db_session)) == 1
 
@@ -155,11 +161,11 @@ def test_a_marked_application_gets_no_new_link(db_session, world, application):
 def test_only_its_own_attachments_without_findings_open(client, db_session, world, application):
     def attach(owner, content):
         about = {"kind": "bilaga", "title": "A", "filename": "a.txt", "media_type": "text/plain"}
-        version = files.store(db_session, actor=office(world), content=content, **about)
-        return applications.attach_file(db_session, office(world), owner, "A", version)
+        version = files.store(db_session, actor=director_actor(world), content=content, **about)
+        return applications.attach_file(db_session, director_actor(world), owner, "A", version)
 
     plain, sensitive = attach(application, b"1"), attach(application, b"2")
-    foreign = attach(in_preparation(db_session, world), b"3")
+    foreign = attach(create_application_in_preparation(db_session, world), b"3")
     finds = [[next(iter(SensitiveKind)), "sida 1", "850709-9805"]]
     sha256 = sensitive.file_version.sha256
     db_session.add(FileScan(sha256=sha256, finds=finds, looked_at=clock.now()))

@@ -14,10 +14,10 @@ from tests.factories.applications import create_application, full_answers
 from tests.factories.people import create_body, create_seat, create_world
 from tests.integration.funding.applying.applicant_acts import open_call
 from tests.integration.funding.preparation.preparing_acts import (
-    answer,
-    office,
-    opinion_of,
-    standing,
+    director_actor,
+    get_latest_round,
+    send_opinion_for_member,
+    snapshot_opinion,
 )
 
 pytestmark = pytest.mark.usefixtures("clock")
@@ -29,8 +29,8 @@ def world(db_session):
     return create_world(db_session, logins=False)
 
 
-def page_of(application, rest=""):
-    return f"/ansokningar/{application.id}/beredning{rest}"
+def preparation_url(application, suffix=""):
+    return f"/ansokningar/{application.id}/beredning{suffix}"
 
 
 def test_a_member_finds_the_application_in_the_list_and_under_att_gora(
@@ -48,31 +48,31 @@ def test_a_member_finds_the_application_in_the_list_and_under_att_gora(
 
 
 def test_a_member_sees_only_what_the_own_group_has_had(client, sign_in, db_session, world):
-    made = create_application(db_session, state=ApplicationState.REGISTERED)
+    application = create_application(db_session, state=ApplicationState.REGISTERED)
     sign_in(client, world.group_users[0])
 
     assert "Vägen vidare" not in client.get("/ansokningar").words
-    for address in (f"/ansokningar/{made.id}", page_of(made)):
+    for address in (f"/ansokningar/{application.id}", preparation_url(application)):
         assert client.get(address).status_code == 404
 
 
 def test_rule_prep_the_others_opinions_are_not_in_the_page_before_ones_own(
     client, sign_in, db_session, world, application
 ):
-    answer(db_session, world, application, 2, stance=Stance.REJECT, text=SECRET)
+    send_opinion_for_member(db_session, world, application, 2, stance=Stance.REJECT, text=SECRET)
     rounds.set_position(
         db_session,
-        actor=office(world),
+        actor=director_actor(world),
         application_id=application.id,
-        version=standing(db_session, application).version_id,
+        version=get_latest_round(db_session, application).version_id,
         stance=Stance.REJECT,
         text="Gruppens skäl.",
         notes="Sagt på mötet.",
     )
     sign_in(client, world.group_users[0])
-    address = page_of(application, "/yttrande")
+    address = preparation_url(application, "/yttrande")
 
-    for page in (client.get(address), client.get(page_of(application))):
+    for page in (client.get(address), client.get(preparation_url(application))):
         assert SECRET not in page.text
         assert "tag-rejected" not in page.text
         assert "avstyrker ansökan" not in page.words
@@ -81,26 +81,26 @@ def test_rule_prep_the_others_opinions_are_not_in_the_page_before_ones_own(
         assert "1 av 5 har svarat" in page.words
         assert "delad" not in page.words
         assert "ofullständig" not in page.words
-    assert client.get(page_of(application, "/underlag")).status_code == 404
-    assert client.get(page_of(application, "/underlag.docx")).status_code == 404
+    assert client.get(preparation_url(application, "/underlag")).status_code == 404
+    assert client.get(preparation_url(application, "/underlag.docx")).status_code == 404
 
-    answer(db_session, world, application, 0)
-    for page in (client.get(address), client.get(page_of(application))):
+    send_opinion_for_member(db_session, world, application, 0)
+    for page in (client.get(address), client.get(preparation_url(application))):
         assert SECRET in page.words
         assert "2 av 5 har svarat, delade meningar" in page.words
 
 
-def test_who_was_asked_is_told_that_another_group_has_the_application(
+def test_member_is_informed_when_another_group_takes_over(
     client, sign_in, db_session, world, application
 ):
     other = create_body(db_session, "Utvecklingsgruppen", kind=world.group.kind)
     person = world.group_users[1].person
     create_seat(db_session, person, Role.MEMBER, body=other, member=world.members[0])
     rounds.assign_to_group(
-        db_session, actor=office(world), application_id=application.id, body_id=other.id
+        db_session, actor=director_actor(world), application_id=application.id, body_id=other.id
     )
     sign_in(client, world.group_users[0])
-    page = client.get(page_of(application, "/yttrande"), follow_redirects=True)
+    page = client.get(preparation_url(application, "/yttrande"), follow_redirects=True)
     assert "har lämnats till Utvecklingsgruppen" in page.words
 
 
@@ -109,19 +109,19 @@ def test_an_opinion_that_is_late_or_too_late_says_so(
 ):
     clock.move(days=10)
     sign_in(client, world.group_users[0])
-    address = page_of(application, "/yttrande")
-    assert "Försenat" in client.get(address).words
+    url = preparation_url(application, "/yttrande")
+    assert "Försenat" in client.get(url).words
     assert "Försenat" in client.get("/ansokningar/yttranden").words
-    found = standing(db_session, application)
+    preparation = get_latest_round(db_session, application)
     rounds.set_position(
         db_session,
-        actor=office(world),
+        actor=director_actor(world),
         application_id=application.id,
-        version=found.version_id,
+        version=preparation.version_id,
         stance=Stance.GRANT,
     )
-    rounds.close_round(db_session, actor=office(world), application_id=application.id)
-    assert "går inte längre att yttra sig" in client.get(address).words
+    rounds.close_round(db_session, actor=director_actor(world), application_id=application.id)
+    assert "går inte längre att yttra sig" in client.get(url).words
     assert "Inget yttrande" in client.get("/ansokningar/yttranden").words
 
 
@@ -130,7 +130,7 @@ def test_the_attachments_can_be_opened_from_the_page_of_the_opinion(
 ):
     stored = files.store(
         db_session,
-        actor=office(world),
+        actor=director_actor(world),
         kind="bilaga",
         title="Budget",
         filename="budget.txt",
@@ -148,7 +148,7 @@ def test_the_attachments_can_be_opened_from_the_page_of_the_opinion(
         )
     )
     sign_in(client, world.group_users[0])
-    page = client.get(page_of(application, "/yttrande"))
+    page = client.get(preparation_url(application, "/yttrande"))
     links = [a.get("href") for a in page.tree.iter("a") if a.text == "Budget i detalj"]
 
     assert client.get(links[0]).data == b"600 000 kr"
@@ -156,22 +156,22 @@ def test_the_attachments_can_be_opened_from_the_page_of_the_opinion(
 
 def test_a_member_writes_reads_through_and_sends(client, sign_in, db_session, world, application):
     sign_in(client, world.group_users[0])
-    address = page_of(application, "/yttrande")
-    values = client.get(address).form() | {
+    url = preparation_url(application, "/yttrande")
+    values = client.get(url).form() | {
         "stance": "Tillstyrker delvis",
         "ore": "450 000",
         "text": "Sista året prövas senare.",
         "do": "send",
     }
-    answered = client.post(address, data=values)
-    assert answered.location.endswith("/skicka")
-    page = client.get(answered.location)
+    response = client.post(url, data=values)
+    assert response.location.endswith("/skicka")
+    page = client.get(response.location)
     assert "450 000 kr" in page.words
-    sent = client.post(answered.location, data=page.form())
+    sent = client.post(response.location, data=page.form())
 
     assert sent.status_code == 303
-    found = opinion_of(db_session, application, 0)
-    assert (found.state, found.ore) == (OpinionState.SENT, 45_000_000)
+    opinion = snapshot_opinion(db_session, application, 0)
+    assert (opinion.state, opinion.ore) == (OpinionState.SENT, 45_000_000)
     after = client.get(sent.location)
     assert "Yttrandet är skickat och låst" in after.words
     assert "<textarea" not in after.text
@@ -187,25 +187,25 @@ def test_a_draft_is_saved_by_itself_and_a_colleague_goes_on(
         body=world.group,
         member=world.members[0],
     )
-    address = page_of(application, "/yttrande")
+    url = preparation_url(application, "/yttrande")
     sign_in(client, world.group_users[0])
-    values = client.get(address).form() | {"text": "Början"}
-    saved = client.post(address, data=values, headers={"Accept": "application/json"})
+    values = client.get(url).form() | {"text": "Början"}
+    saved = client.post(url, data=values, headers={"Accept": "application/json"})
     assert saved.json["version"].startswith("2 ")
 
     other = new_client()
     sign_in(other, world.board_users[5])
-    assert other.get(address).value("text") == "Början"
+    assert other.get(url).value("text") == "Början"
     refused = client.post(
-        address,
+        url,
         data=values | {"text": "850709-9805"},
         headers={"Accept": "application/json"},
     )
-    assert [one["name"] for one in refused.json["wrong"]] == ["text"]
-    assert other.get(address).value("text") == "Början"
+    assert [error["name"] for error in refused.json["wrong"]] == ["text"]
+    assert other.get(url).value("text") == "Början"
 
 
-def test_two_colleagues_at_once_meet_both_texts(
+def test_concurrent_opinion_edits_show_both_texts(
     client, new_client, sign_in, db_session, world, application
 ):
     create_seat(
@@ -215,33 +215,33 @@ def test_two_colleagues_at_once_meet_both_texts(
         body=world.group,
         member=world.members[0],
     )
-    address = page_of(application, "/yttrande")
+    url = preparation_url(application, "/yttrande")
     sign_in(client, world.group_users[0])
     other = new_client()
     sign_in(other, world.board_users[5])
-    mine, theirs = client.get(address).form(), other.get(address).form()
-    client.post(address, data=mine | {"stance": "Tillstyrker", "text": "Den ena"})
-    conflict = other.post(address, data=theirs | {"stance": "Avstyrker", "text": "Den andra"})
+    first_form, second_form = client.get(url).form(), other.get(url).form()
+    client.post(url, data=first_form | {"stance": "Tillstyrker", "text": "Den ena"})
+    conflict = other.post(url, data=second_form | {"stance": "Avstyrker", "text": "Den andra"})
 
     assert conflict.status_code == 409
     assert "Den ena" in conflict.words
     assert conflict.value("text") == "Den andra"
-    solved = other.post(address, data=conflict.form())
+    solved = other.post(url, data=conflict.form())
     assert solved.status_code == 303
-    send = other.post(address, data=other.get(address).form() | {"do": "send"}).location
-    read = other.get(send).form()
-    client.post(address, data=client.get(address).form() | {"text": "Oläst"})
-    anew = other.post(send, data=read, follow_redirects=True)
-    assert "Åtgärden utfördes inte" in anew.words
-    assert "Oläst" in anew.words
-    other.post(send, data=anew.form())
-    late = client.post(address, data=mine | {"text": "För sent"})
+    send = other.post(url, data=other.get(url).form() | {"do": "send"}).location
+    stale_form = other.get(send).form()
+    client.post(url, data=client.get(url).form() | {"text": "Oläst"})
+    reloaded_page = other.post(send, data=stale_form, follow_redirects=True)
+    assert "Åtgärden utfördes inte" in reloaded_page.words
+    assert "Oläst" in reloaded_page.words
+    other.post(send, data=reloaded_page.form())
+    late = client.post(url, data=first_form | {"text": "För sent"})
     assert late.tree.find(".//textarea[@id='written']").text.strip() == "För sent"
-    assert opinion_of(db_session, application, 0).stance is Stance.REJECT
+    assert snapshot_opinion(db_session, application, 0).stance is Stance.REJECT
 
 
 @pytest.mark.parametrize(
-    ("values", "sentence"),
+    ("values", "error"),
     [
         ({"stance": "Tillstyrker delvis", "ore": "600 000"}, "mindre än det"),
         ({"stance": "Tillstyrker delvis", "ore": "-5"}, "större än noll"),
@@ -253,67 +253,70 @@ def test_two_colleagues_at_once_meet_both_texts(
         ({"ore": "mycket"}, "Skriv beloppet i kronor"),
     ],
 )
-def test_what_is_wrong_with_an_opinion_stands_beside_it_and_the_text_is_kept(
-    client, sign_in, world, application, values, sentence
+def test_invalid_opinion_shows_field_error_and_keeps_text(
+    client, sign_in, world, application, values, error
 ):
     sign_in(client, world.group_users[0])
-    address = page_of(application, "/yttrande")
-    answered = client.post(address, data=client.get(address).form() | {"text": "Kvar"} | values)
+    url = preparation_url(application, "/yttrande")
+    response = client.post(url, data=client.get(url).form() | {"text": "Kvar"} | values)
 
-    assert answered.status_code == 422
-    assert sentence in answered.words
-    assert answered.value("text") == values.get("text", "Kvar")
+    assert response.status_code == 422
+    assert error in response.words
+    assert response.value("text") == values.get("text", "Kvar")
 
 
 @pytest.mark.parametrize(
-    ("left_out", "sentence"),
+    ("left_out", "error"),
     [({"stance": "Avstyrker"}, "Skriv skälen"), ({"text": "Behövs."}, "Välj")],
 )
-def test_what_an_opinion_lacks_is_said_where_it_is_written(
-    client, sign_in, world, application, left_out, sentence
-):
+def test_incomplete_opinion_cannot_be_sent(client, sign_in, world, application, left_out, error):
     sign_in(client, world.group_users[0])
-    address = page_of(application, "/yttrande")
-    refused = client.post(address, data=client.get(address).form() | left_out | {"do": "send"})
+    url = preparation_url(application, "/yttrande")
+    refused = client.post(url, data=client.get(url).form() | left_out | {"do": "send"})
 
     assert refused.status_code == 422
-    assert sentence in refused.words
+    assert error in refused.words
     whole = refused.form() | {"stance": "Avstyrker", "text": "Behövs inte.", "do": "send"}
-    assert "/skicka" in client.post(address, data=whole).location
+    assert "/skicka" in client.post(url, data=whole).location
 
 
 def test_rule_k12_recusal_is_suggested_and_declared(client, sign_in, db_session, world):
-    made = create_application(
+    application = create_application(
         db_session,
         state=ApplicationState.REGISTERED,
         answers=full_answers(parties={"owner": "Älvby kommun"}),
     )
     world.group_users[3].person.organisation = "Medlefors folkhögskola"
     rounds.assign_to_group(
-        db_session, actor=office(world), application_id=made.id, body_id=world.group.id
+        db_session,
+        actor=director_actor(world),
+        application_id=application.id,
+        body_id=world.group.id,
     )
     sign_in(client, world.group_users[3])
-    address = page_of(made, "/yttrande")
-    page = client.get(address)
+    url = preparation_url(application, "/yttrande")
+    page = client.get(url)
     assert "Älvby kommun är insatsägare" in page.words
     assert "Du arbetar hos Medlefors folkhögskola" in page.words
 
     values = page.form() | {"stance": "Jäv", "ground": "represents", "do": "send"}
-    confirm = client.get(client.post(address, data=values).location)
+    confirm = client.get(client.post(url, data=values).location)
     assert "Anmäl jäv för Älvby kommun" in confirm.words
     client.post(confirm.request.path, data=confirm.form())
-    answer(db_session, world, made, 1, text="Ett hemligt skäl")
-    assert "Ett hemligt skäl" not in client.get(address).text
-    assert "Ett hemligt skäl" not in client.get(page_of(made, "")).text
-    assert "eftersom ni har anmält jäv" in client.get(address).words
+    send_opinion_for_member(db_session, world, application, 1, text="Ett hemligt skäl")
+    assert "Ett hemligt skäl" not in client.get(url).text
+    assert "Ett hemligt skäl" not in client.get(preparation_url(application, "")).text
+    assert "eftersom ni har anmält jäv" in client.get(url).words
 
-    assert opinion_of(db_session, made, 3).state is OpinionState.RECUSED
-    assert "Jävsgrund" in client.get(address).words
+    assert snapshot_opinion(db_session, application, 3).state is OpinionState.RECUSED
+    assert "Jävsgrund" in client.get(url).words
     db_session.expire_all()
-    assert standing(db_session, made).tally.recused == 1
+    assert get_latest_round(db_session, application).tally.recused == 1
 
 
-def test_who_speaks_for_two_members_chooses_which(client, sign_in, db_session, world, application):
+def test_representative_of_two_members_chooses_which(
+    client, sign_in, db_session, world, application
+):
     create_seat(
         db_session,
         world.group_users[0].person,
@@ -322,7 +325,7 @@ def test_who_speaks_for_two_members_chooses_which(client, sign_in, db_session, w
         member=world.members[4],
     )
     sign_in(client, world.group_users[0])
-    address = page_of(application, "/yttrande")
+    address = preparation_url(application, "/yttrande")
     page = client.get(f"{address}?medlem={world.members[4].id}")
 
     assert "Från Norrsele kommun" in page.words
@@ -332,7 +335,7 @@ def test_who_speaks_for_two_members_chooses_which(client, sign_in, db_session, w
 def test_others_than_the_groups_members_have_no_opinion_page(
     client, new_client, sign_in, db_session, world, application
 ):
-    address = page_of(application, "/yttrande")
+    address = preparation_url(application, "/yttrande")
     sign_in(client, world.director)
     assert client.get(address).status_code == 403
     other = create_body(db_session, "Utvecklingsgruppen", BodyKind.PREPARATORY)
@@ -347,23 +350,24 @@ def test_others_than_the_groups_members_have_no_opinion_page(
     assert guest.get(address).status_code == 404
     someone = new_client()
     sign_in(someone, world.group_users[0])
-    foreign = opinion_of(db_session, application, 1)
+    foreign = snapshot_opinion(db_session, application, 1)
     assert someone.get(f"{address}/{foreign.id}/skicka").status_code == 404
 
 
-def test_the_opinion_page_asks_few_questions(
-    client, sign_in, db_session, world, application, counting
-):
+def test_opinion_page_needs_few_queries(client, sign_in, db_session, world, application, counting):
     sign_in(client, world.group_users[0])
-    client.get(page_of(application, "/yttrande"))
-    with counting() as seen:
-        client.get(page_of(application, "/yttrande"))
+    client.get(preparation_url(application, "/yttrande"))
+    with counting() as statements:
+        client.get(preparation_url(application, "/yttrande"))
 
-    assert len([s for s in seen if s.lstrip().startswith("SELECT")]) <= 18
+    assert (
+        len([statement for statement in statements if statement.lstrip().startswith("SELECT")])
+        <= 18
+    )
 
 
 def test_a_member_reads_what_the_call_weighs(client, sign_in, db_session, world, application):
     application.call = open_call(db_session, criteria="Nytta för flera parter.")
     sign_in(client, world.group_users[0])
-    page = client.get(page_of(application, "/yttrande"))
+    page = client.get(preparation_url(application, "/yttrande"))
     assert "Bedömningskriterier Nytta för flera parter." in page.words

@@ -16,11 +16,11 @@ from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import audit_log
 from tests.factories.people import actor_for, create_seat, create_world
 from tests.integration.funding.preparation.preparing_acts import (
-    answer,
+    director_actor,
+    get_latest_round,
     member,
-    office,
-    opinion_of,
-    standing,
+    send_opinion_for_member,
+    snapshot_opinion,
 )
 
 pytestmark = pytest.mark.usefixtures("clock")
@@ -31,7 +31,7 @@ def world(db_session):
     return create_world(db_session, logins=False)
 
 
-def refused(code, act, *args, **values):
+def assert_refused(code, act, *args, **values):
     with pytest.raises(DomainError) as refusal:
         act(*args, **values)
     assert refusal.value.code == code
@@ -39,11 +39,11 @@ def refused(code, act, *args, **values):
 
 
 def test_rule_prep_a_sent_opinion_is_locked(db_session, world, application):
-    answer(db_session, world, application, 0)
-    locked = opinion_of(db_session, application, 0)
+    send_opinion_for_member(db_session, world, application, 0)
+    locked = snapshot_opinion(db_session, application, 0)
 
     for act in (opinions.save_opinion, opinions.send_opinion):
-        refused(
+        assert_refused(
             "opinion.locked",
             act,
             db_session,
@@ -68,8 +68,8 @@ def test_rule_prep_a_sent_opinion_is_locked(db_session, world, application):
 def test_rule_prep_the_database_keeps_the_lock_when_somebody_goes_around_the_service(
     db_session, world, application, change
 ):
-    answer(db_session, world, application, 0)
-    locked = opinion_of(db_session, application, 0)
+    send_opinion_for_member(db_session, world, application, 0)
+    locked = snapshot_opinion(db_session, application, 0)
 
     with pytest.raises(DatabaseError), db_session.begin_nested():
         db_session.execute(text(f"UPDATE opinion SET {change} WHERE id = :id"), {"id": locked.id})
@@ -91,41 +91,41 @@ def test_rule_prep_the_database_keeps_the_lock_when_somebody_goes_around_the_ser
         "stance = 'maybe'",
     ],
 )
-def test_the_database_refuses_an_opinion_that_says_half_a_thing(
-    db_session, world, application, values
-):
-    asked = opinion_of(db_session, application, 0)
+def test_database_refuses_incomplete_opinion(db_session, world, application, values):
+    opinion = snapshot_opinion(db_session, application, 0)
     with pytest.raises(IntegrityError), db_session.begin_nested():
-        db_session.execute(text(f"UPDATE opinion SET {values} WHERE id = :id"), {"id": asked.id})
+        db_session.execute(text(f"UPDATE opinion SET {values} WHERE id = :id"), {"id": opinion.id})
 
 
 def test_a_group_member_writes_for_the_own_organisation_only(db_session, world, application):
-    asked = opinion_of(db_session, application, 0)
-    values = {"opinion_id": asked.id, "version": asked.version_id, "stance": Stance.GRANT}
+    opinion = snapshot_opinion(db_session, application, 0)
+    values = {"opinion_id": opinion.id, "version": opinion.version_id, "stance": Stance.GRANT}
 
-    for somebody in (member(world, 1), office(world)):
-        refused("opinion.not_yours", opinions.save_opinion, db_session, actor=somebody, **values)
+    for somebody in (member(world, 1), director_actor(world)):
+        assert_refused(
+            "opinion.not_yours", opinions.save_opinion, db_session, actor=somebody, **values
+        )
 
 
 def test_a_member_who_has_left_the_group_writes_no_more(db_session, world, application, clock):
-    asked = opinion_of(db_session, application, 0)
+    opinion = snapshot_opinion(db_session, application, 0)
     db_session.execute(
         text("UPDATE seat SET valid_to = '2017-02-15' WHERE person_id = :id"),
         {"id": world.group_users[0].person_id},
     )
     clock.move(days=1)
-    refused(
+    assert_refused(
         "opinion.not_yours",
         opinions.save_opinion,
         db_session,
         actor=member(world, 0),
-        opinion_id=asked.id,
-        version=asked.version_id,
+        opinion_id=opinion.id,
+        version=opinion.version_id,
     )
 
 
 def test_two_colleagues_at_once_see_both_texts_and_lose_none(db_session, world, application):
-    asked = opinion_of(db_session, application, 0)
+    opinion = snapshot_opinion(db_session, application, 0)
     colleague = actor_for(world.board_users[5], (Role.MEMBER, world.group.id))
     create_seat(
         db_session,
@@ -134,7 +134,7 @@ def test_two_colleagues_at_once_see_both_texts_and_lose_none(db_session, world, 
         body=world.group,
         member=world.members[0],
     )
-    first = {"opinion_id": asked.id, "version": asked.version_id}
+    first = {"opinion_id": opinion.id, "version": opinion.version_id}
     opinions.save_opinion(
         db_session, actor=colleague, text="Det första", stance=Stance.GRANT, **first
     )
@@ -158,22 +158,22 @@ def test_two_colleagues_at_once_see_both_texts_and_lose_none(db_session, world, 
 
 
 def test_saving_the_same_again_is_no_change(db_session, world, application):
-    asked = opinion_of(db_session, application, 0)
-    values = {"opinion_id": asked.id, "text": "Samma", "actor": member(world, 0)}
-    saved = opinions.save_opinion(db_session, version=asked.version_id, **values)
+    opinion = snapshot_opinion(db_session, application, 0)
+    values = {"opinion_id": opinion.id, "text": "Samma", "actor": member(world, 0)}
+    saved = opinions.save_opinion(db_session, version=opinion.version_id, **values)
     db_session.flush()
     version = saved.version_id
 
     assert opinions.save_opinion(db_session, version=1, **values).version_id == version
 
 
-def test_nobody_sends_another_text_than_the_one_that_was_read(db_session, world, application):
-    asked = opinion_of(db_session, application, 0)
+def test_opinion_changed_since_reading_cannot_be_sent(db_session, world, application):
+    opinion = snapshot_opinion(db_session, application, 0)
     opinions.save_opinion(
         db_session,
         actor=member(world, 0),
-        opinion_id=asked.id,
-        version=asked.version_id,
+        opinion_id=opinion.id,
+        version=opinion.version_id,
         stance=Stance.GRANT,
         text="Nyare",
     )
@@ -181,7 +181,7 @@ def test_nobody_sends_another_text_than_the_one_that_was_read(db_session, world,
 
     with pytest.raises(DomainError, match=r"opinion\.changed"):
         opinions.send_opinion(
-            db_session, actor=member(world, 0), opinion_id=asked.id, version=asked.version_id
+            db_session, actor=member(world, 0), opinion_id=opinion.id, version=opinion.version_id
         )
 
 
@@ -196,37 +196,37 @@ def test_nobody_sends_another_text_than_the_one_that_was_read(db_session, world,
 def test_rule_f4_what_could_never_be_sent_is_refused_at_once(
     db_session, world, application, values, code
 ):
-    asked = opinion_of(db_session, application, 0)
-    refused(
+    opinion = snapshot_opinion(db_session, application, 0)
+    assert_refused(
         code,
         opinions.save_opinion,
         db_session,
         actor=member(world, 0),
-        opinion_id=asked.id,
-        version=asked.version_id,
+        opinion_id=opinion.id,
+        version=opinion.version_id,
         **values,
     )
 
 
 def test_a_half_written_draft_is_kept_and_not_sent(db_session, world, application):
-    asked = opinion_of(db_session, application, 0)
+    opinion = snapshot_opinion(db_session, application, 0)
     saved = opinions.save_opinion(
         db_session,
         actor=member(world, 0),
-        opinion_id=asked.id,
-        version=asked.version_id,
+        opinion_id=opinion.id,
+        version=opinion.version_id,
         stance=Stance.GRANT_IN_PART,
         text="Mer kommer",
     )
     db_session.flush()
     assert (saved.stance, saved.ore) == (Stance.GRANT_IN_PART, None)
 
-    error = refused(
+    error = assert_refused(
         "opinion.amount_missing",
         opinions.send_opinion,
         db_session,
         actor=member(world, 0),
-        opinion_id=asked.id,
+        opinion_id=opinion.id,
         version=saved.version_id,
     )
     assert error.field == "ore"
@@ -235,35 +235,39 @@ def test_a_half_written_draft_is_kept_and_not_sent(db_session, world, applicatio
 def test_rule_k12_a_recused_organisation_gives_no_opinion_but_its_ground(
     db_session, world, application
 ):
-    asked = opinion_of(db_session, application, 0)
-    values = {"actor": member(world, 0), "opinion_id": asked.id, "version": asked.version_id}
-    refused("opinion.ground_missing", opinions.recuse, db_session, ground=None, **values)
+    opinion = snapshot_opinion(db_session, application, 0)
+    values = {"actor": member(world, 0), "opinion_id": opinion.id, "version": opinion.version_id}
+    assert_refused("opinion.ground_missing", opinions.recuse, db_session, ground=None, **values)
     opinions.recuse(db_session, ground=Ground.PARTY, text="Vi är huvudman.", **values)
 
-    found = opinion_of(db_session, application, 0)
-    assert (found.state, found.stance, found.ground) == (OpinionState.RECUSED, None, "party")
-    assert standing(db_session, application).tally.summary == ("0 av 4 har svarat, 1 med jäv")
+    recused = snapshot_opinion(db_session, application, 0)
+    assert (recused.state, recused.stance, recused.ground) == (OpinionState.RECUSED, None, "party")
+    assert get_latest_round(db_session, application).tally.summary == (
+        "0 av 4 har svarat, 1 med jäv"
+    )
 
 
 def test_rule_prep_the_log_says_that_an_opinion_came_and_not_what_it_says(
     db_session, world, application
 ):
-    answer(db_session, world, application, 0, stance=Stance.REJECT, text="För dyrt.")
+    send_opinion_for_member(
+        db_session, world, application, 0, stance=Stance.REJECT, text="För dyrt."
+    )
 
-    said = [entry.sentence for entry in audit_log.list_entries(db_session, application)]
-    assert said[0] == "lämnade yttrandet från Arbetsförmedlingen"
-    assert not any("vstyrk" in sentence or "dyrt" in sentence for sentence in said)
+    messages = [entry.sentence for entry in audit_log.list_entries(db_session, application)]
+    assert messages[0] == "lämnade yttrandet från Arbetsförmedlingen"
+    assert not any("vstyrk" in message or "dyrt" in message for message in messages)
 
 
 def test_rule_prep_who_sees_what_the_others_said(db_session, world, application):
-    answer(db_session, world, application, 0)
-    round_ = standing(db_session, application)
+    send_opinion_for_member(db_session, world, application, 0)
+    round_ = get_latest_round(db_session, application)
     access = all_queries.load_access(db_session, application)
 
     def sees(actor):
         return can_see_round_opinions(db_session, actor=actor, access=access, round_=round_)
 
-    assert sees(office(world))
+    assert sees(director_actor(world))
     assert sees(world.actor(world.auditor, Role.AUDITOR))
     assert sees(member(world, 0))
     assert not sees(member(world, 1))
@@ -278,7 +282,7 @@ def test_the_board_reads_the_opinions_when_the_application_has_come_to_it(
     application.state = ApplicationState.ON_AGENDA
     db_session.flush()
     access = all_queries.load_access(db_session, application)
-    round_ = standing(db_session, application)
+    round_ = get_latest_round(db_session, application)
     chair = world.actor(world.chair, Role.CHAIR)
 
     assert can_see_round_opinions(db_session, actor=chair, access=access, round_=round_)

@@ -17,11 +17,11 @@ from app.kernel.core.errors import DomainError
 from app.kernel.mail.outbox import OutboxMessage
 from tests.factories.people import create_world
 from tests.integration.funding.preparation.preparing_acts import (
-    answer,
-    in_preparation,
-    office,
-    opinion_of,
-    standing,
+    create_application_in_preparation,
+    director_actor,
+    get_latest_round,
+    send_opinion_for_member,
+    snapshot_opinion,
 )
 
 pytestmark = pytest.mark.usefixtures("clock")
@@ -39,7 +39,7 @@ def world(db_session):
 def test_an_opinion_by_telephone_is_marked_in_brief_and_report(
     client, sign_in, db_session, world, application
 ):
-    opinion_id = opinion_of(db_session, application, 0).id
+    opinion_id = snapshot_opinion(db_session, application, 0).id
     url = f"/ansokningar/{application.id}/beredning/yttrande/{opinion_id}/registrera"
     values = {"stance": "Avstyrker", "text": "För dyr.", "given_by": "Gun Berg"}
     values |= {"received_via": "telephone", "received_on": "2017-02-14"}
@@ -51,8 +51,8 @@ def test_an_opinion_by_telephone_is_marked_in_brief_and_report(
     assert client.post(url, data=values).status_code == 422
 
     assert not db_session.scalars(select(OutboxMessage)).all()
-    answer(db_session, world, application, 1)
-    round_ = standing(db_session, application)
+    send_opinion_for_member(db_session, world, application, 1)
+    round_ = get_latest_round(db_session, application)
     row = briefs.build_brief(db_session, application)["yttranden"][0]
     assert (row["yttrande"], row["skal"]) == ("Avstyrker", f"För dyr.\n{RECEIPT}")
     assert documents.build_group_report_context(db_session, round_.meeting)["arenden"][0][
@@ -66,29 +66,31 @@ def test_an_opinion_by_telephone_is_marked_in_brief_and_report(
 
 
 def test_the_office_undoes_only_its_own_entry(db_session, world, application):
-    answer(db_session, world, application, 0)
-    sent, entered = (opinion_of(db_session, application, index).id for index in (0, 1))
-    receipt, actor = recording.Receipt(Channel.EMAIL, TODAY), office(world)
+    send_opinion_for_member(db_session, world, application, 0)
+    sent, entered = (snapshot_opinion(db_session, application, index).id for index in (0, 1))
+    receipt, actor = recording.Receipt(Channel.EMAIL, TODAY), director_actor(world)
     recording.record_opinion(
         db_session, actor=actor, opinion_id=entered, receipt=receipt, ground=Ground.PARTY
     )
-    assert opinion_of(db_session, application, 1).state is OpinionState.RECUSED
+    assert snapshot_opinion(db_session, application, 1).state is OpinionState.RECUSED
 
     recording.undo_record(db_session, actor=actor, opinion_id=entered)
-    assert opinion_of(db_session, application, 1).state is OpinionState.OPEN
+    assert snapshot_opinion(db_session, application, 1).state is OpinionState.OPEN
     with pytest.raises(DomainError, match=r"transition\.blocked"):
         recording.undo_record(db_session, actor=actor, opinion_id=sent)
 
 
 @pytest.mark.parametrize("meeting_only", [True, False])
-def test_a_position_without_written_opinions_stands_alone(db_session, world, meeting_only):
+def test_position_can_be_taken_without_written_opinions(db_session, world, meeting_only):
     day = date(2017, 2, 10)
-    application = in_preparation(db_session, world, meets_on=day, meeting_only=meeting_only)
+    application = create_application_in_preparation(
+        db_session, world, meets_on=day, meeting_only=meeting_only
+    )
     rounds.set_position(
         db_session,
-        actor=office(world),
+        actor=director_actor(world),
         application_id=application.id,
-        version=standing(db_session, application).version_id,
+        version=get_latest_round(db_session, application).version_id,
         stance=Stance.GRANT,
     )
 
@@ -99,8 +101,10 @@ def test_a_position_without_written_opinions_stands_alone(db_session, world, mee
 
 
 def test_a_group_that_only_meets_is_asked_for_nothing(client, sign_in, db_session, world):
-    application = in_preparation(db_session, world, meets_on=TODAY, meeting_only=True, notify=True)
-    round_ = standing(db_session, application)
+    application = create_application_in_preparation(
+        db_session, world, meets_on=TODAY, meeting_only=True, notify=True
+    )
+    round_ = get_latest_round(db_session, application)
     rounds.notify_group_of_withdrawal(db_session, application=application, preparation=round_)
 
     assert not db_session.scalars(select(OutboxMessage)).all()

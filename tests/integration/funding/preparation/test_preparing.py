@@ -23,11 +23,11 @@ from app.kernel.mail.outbox import OutboxMessage
 from tests.factories.applications import create_application, full_answers
 from tests.factories.people import create_body, create_seat, create_world
 from tests.integration.funding.preparation.preparing_acts import (
-    answer,
+    director_actor,
+    get_latest_round,
     member,
-    office,
-    opinion_of,
-    standing,
+    send_opinion_for_member,
+    snapshot_opinion,
 )
 
 pytestmark = pytest.mark.usefixtures("clock")
@@ -38,7 +38,7 @@ def world(db_session):
     return create_world(db_session, logins=False)
 
 
-def refused(code, act, *args, **values):
+def assert_refused(code, act, *args, **values):
     with pytest.raises(DomainError) as refusal:
         act(*args, **values)
     assert refusal.value.code == code
@@ -55,11 +55,13 @@ def test_rule_prep_every_member_with_a_seat_in_the_group_is_asked_once(
         body=world.group,
         member=world.members[0],
     )
-    found = standing(db_session, application)
+    preparation = get_latest_round(db_session, application)
 
-    assert [one.organisation for one in found.opinions] == [m.name for m in world.members]
-    assert {one.state for one in found.opinions} == {OpinionState.OPEN}
-    assert (found.group, found.due_on, found.meets_on) == (
+    assert [opinion.organisation for opinion in preparation.opinions] == [
+        m.name for m in world.members
+    ]
+    assert {opinion.state for opinion in preparation.opinions} == {OpinionState.OPEN}
+    assert (preparation.group, preparation.due_on, preparation.meets_on) == (
         "LSG",
         date(2017, 2, 20),
         date(2017, 2, 24),
@@ -67,26 +69,26 @@ def test_rule_prep_every_member_with_a_seat_in_the_group_is_asked_once(
     assert application.state is ApplicationState.IN_PREPARATION
 
 
-def test_a_board_prepares_nothing_and_an_empty_group_neither(db_session, world):
-    made = create_application(db_session, state=ApplicationState.REGISTERED)
+def test_board_or_empty_group_cannot_be_assigned_preparation(db_session, world):
+    application = create_application(db_session, state=ApplicationState.REGISTERED)
     empty = create_body(db_session, "Utvecklingsgruppen", BodyKind.PREPARATORY)
-    values = {"actor": office(world), "application_id": made.id}
+    values = {"actor": director_actor(world), "application_id": application.id}
 
     for body, code in (
         (world.board, "preparation.not_preparatory"),
         (empty, "preparation.nobody_seated"),
     ):
-        error = refused(code, rounds.assign_to_group, db_session, body_id=body.id, **values)
+        error = assert_refused(code, rounds.assign_to_group, db_session, body_id=body.id, **values)
         assert error.field == "body_id"
 
 
 def test_an_application_that_waits_for_a_completion_is_not_prepared(db_session, world):
     from app.kernel.core import clock
 
-    made = create_application(db_session, state=ApplicationState.REGISTERED)
+    application = create_application(db_session, state=ApplicationState.REGISTERED)
     db_session.add(
         CompletionRequest(
-            application_id=made.id,
+            application_id=application.id,
             number=1,
             due_on=date(2017, 3, 1),
             sent_at=clock.now(),
@@ -94,24 +96,24 @@ def test_an_application_that_waits_for_a_completion_is_not_prepared(db_session, 
             before_number=1,
         )
     )
-    error = refused(
+    error = assert_refused(
         "transition.blocked",
         rounds.assign_to_group,
         db_session,
-        actor=office(world),
-        application_id=made.id,
+        actor=director_actor(world),
+        application_id=application.id,
         body_id=world.group.id,
     )
     assert error.details["reasons"] == ["application.completion_open"]
 
 
 def test_another_group_takes_over_in_a_round_of_its_own(db_session, world, application):
-    answer(db_session, world, application, 0)
+    send_opinion_for_member(db_session, world, application, 0)
     other = create_body(db_session, "Utvecklingsgruppen", BodyKind.PREPARATORY)
     person = world.group_users[1].person
     create_seat(db_session, person, Role.MEMBER, body=other, member=world.members[1])
     rounds.assign_to_group(
-        db_session, actor=office(world), application_id=application.id, body_id=other.id
+        db_session, actor=director_actor(world), application_id=application.id, body_id=other.id
     )
     db_session.flush()
 
@@ -120,13 +122,13 @@ def test_another_group_takes_over_in_a_round_of_its_own(db_session, world, appli
     assert (earlier.open, earlier.tally.answered) == (False, 1)
 
 
-def position(db_session, world, application, **values):
-    found = standing(db_session, application)
+def set_position(db_session, world, application, **values):
+    preparation = get_latest_round(db_session, application)
     rounds.set_position(
         db_session,
-        actor=office(world),
+        actor=director_actor(world),
         application_id=application.id,
-        **{"version": found.version_id, "stance": Stance.GRANT, **values},
+        **{"version": preparation.version_id, "stance": Stance.GRANT, **values},
     )
     db_session.flush()
 
@@ -134,59 +136,61 @@ def position(db_session, world, application, **values):
 def test_a_position_keeps_its_time_and_the_same_words_again_are_no_conflict(
     db_session, world, application, clock
 ):
-    position(db_session, world, application)
-    taken = standing(db_session, application).position_at
+    set_position(db_session, world, application)
+    first_position_at = get_latest_round(db_session, application).position_at
     clock.move(days=1)
-    position(db_session, world, application, notes="Enig.")
-    position(db_session, world, application, notes="Enig.", version=0)
-    found = standing(db_session, application)
-    assert (found.position_at, found.notes) == (taken, "Enig.")
+    set_position(db_session, world, application, notes="Enig.")
+    set_position(db_session, world, application, notes="Enig.", version=0)
+    preparation = get_latest_round(db_session, application)
+    assert (preparation.position_at, preparation.notes) == (first_position_at, "Enig.")
 
 
 def test_the_application_goes_to_the_board_with_the_groups_position(db_session, world, application):
-    refused(
+    assert_refused(
         "transition.blocked",
         rounds.close_round,
         db_session,
-        actor=office(world),
+        actor=director_actor(world),
         application_id=application.id,
     )
-    position(db_session, world, application, notes="Gruppen var enig.")
-    rounds.close_round(db_session, actor=office(world), application_id=application.id)
-    found = standing(db_session, application)
+    set_position(db_session, world, application, notes="Gruppen var enig.")
+    rounds.close_round(db_session, actor=director_actor(world), application_id=application.id)
+    preparation = get_latest_round(db_session, application)
 
     assert application.state is ApplicationState.READY_FOR_BOARD
-    assert (found.open, found.position, found.notes) == (False, Stance.GRANT, "Gruppen var enig.")
-    asked = opinion_of(db_session, application, 0)
-    refused(
+    assert (preparation.open, preparation.position, preparation.notes) == (
+        False,
+        Stance.GRANT,
+        "Gruppen var enig.",
+    )
+    opinion = snapshot_opinion(db_session, application, 0)
+    assert_refused(
         "preparation.none_open",
         opinions.save_opinion,
         db_session,
         actor=member(world, 0),
-        opinion_id=asked.id,
-        version=asked.version_id,
+        opinion_id=opinion.id,
+        version=opinion.version_id,
     )
 
 
-def test_notes_alone_are_no_position_and_a_position_can_be_taken_back(
-    db_session, world, application
-):
-    position(db_session, world, application, stance=None, notes="Bordlagt till nästa möte.")
-    assert standing(db_session, application).position_at is None
-    position(db_session, world, application, stance=Stance.GRANT_IN_PART, ore=1_00, text="Skäl")
-    first = standing(db_session, application)
+def test_notes_alone_are_no_position_and_position_can_be_cleared(db_session, world, application):
+    set_position(db_session, world, application, stance=None, notes="Bordlagt till nästa möte.")
+    assert get_latest_round(db_session, application).position_at is None
+    set_position(db_session, world, application, stance=Stance.GRANT_IN_PART, ore=1_00, text="Skäl")
+    first = get_latest_round(db_session, application)
     assert (first.position_ore, first.position_at is not None) == (1_00, True)
-    position(db_session, world, application, stance=Stance.GRANT_IN_PART, ore=2_00, text="Skäl")
-    assert standing(db_session, application).position_ore == 2_00
-    position(db_session, world, application, stance=None)
-    assert standing(db_session, application).position_at is None
+    set_position(db_session, world, application, stance=Stance.GRANT_IN_PART, ore=2_00, text="Skäl")
+    assert get_latest_round(db_session, application).position_ore == 2_00
+    set_position(db_session, world, application, stance=None)
+    assert get_latest_round(db_session, application).position_at is None
 
 
 def test_two_who_write_the_position_see_both_texts(db_session, world, application):
-    old = standing(db_session, application).version_id
-    position(db_session, world, application, text="Först")
+    old = get_latest_round(db_session, application).version_id
+    set_position(db_session, world, application, text="Först")
     with pytest.raises(EditConflict) as conflict:
-        position(
+        set_position(
             db_session,
             world,
             application,
@@ -203,51 +207,58 @@ def test_two_who_write_the_position_see_both_texts(db_session, world, applicatio
     )
 
 
-def test_the_time_is_moved_and_the_matter_with_it(db_session, world, application):
-    values = {"actor": office(world), "application_id": application.id}
+def test_rescheduling_moves_application_to_new_meeting(db_session, world, application):
+    values = {"actor": director_actor(world), "application_id": application.id}
     rounds.reschedule_round(
         db_session, meets_on=date(2017, 3, 10), due_on=date(2017, 3, 1), **values
     )
-    assert standing(db_session, application).meets_on == date(2017, 3, 10)
+    assert get_latest_round(db_session, application).meets_on == date(2017, 3, 10)
     rounds.reschedule_round(db_session, meets_on=date(2017, 3, 17), due_on=None, **values)
-    assert standing(db_session, application).meets_on == date(2017, 3, 17)
+    assert get_latest_round(db_session, application).meets_on == date(2017, 3, 17)
     assert not queries.find_group_meeting_on(
         db_session, body_id=world.group.id, held_on=date(2017, 3, 10)
     )
     rounds.reschedule_round(db_session, meets_on=None, due_on=None, **values)
-    assert standing(db_session, application).by_when is None
+    assert get_latest_round(db_session, application).by_when is None
 
 
-def test_what_is_ready_for_the_board_can_be_taken_back_and_goes_on(db_session, world, application):
-    position(db_session, world, application)
-    values = {"actor": office(world), "application_id": application.id}
+def test_closed_preparation_can_be_reopened(db_session, world, application):
+    set_position(db_session, world, application)
+    values = {"actor": director_actor(world), "application_id": application.id}
     rounds.close_round(db_session, **values)
     rounds.reopen_preparation(db_session, **values)
 
     assert application.state is ApplicationState.IN_PREPARATION
-    assert standing(db_session, application).open
+    assert get_latest_round(db_session, application).open
 
 
-def test_without_preparation_there_is_a_reason(db_session, world):
-    made = create_application(db_session, state=ApplicationState.REGISTERED)
-    values = {"actor": office(world), "application_id": made.id}
-    refused("preparation.reason_missing", rounds.skip_preparation, db_session, reason=" ", **values)
+def test_skipping_preparation_requires_reason(db_session, world):
+    application = create_application(db_session, state=ApplicationState.REGISTERED)
+    values = {"actor": director_actor(world), "application_id": application.id}
+    assert_refused(
+        "preparation.reason_missing", rounds.skip_preparation, db_session, reason=" ", **values
+    )
     rounds.skip_preparation(db_session, reason="Rör en mindre ändring.", **values)
-    assert made.state is ApplicationState.READY_FOR_BOARD
-    refused("transition.not_allowed", rounds.skip_preparation, db_session, reason="Igen", **values)
+    assert application.state is ApplicationState.READY_FOR_BOARD
+    assert_refused(
+        "transition.not_allowed", rounds.skip_preparation, db_session, reason="Igen", **values
+    )
 
     rounds.reopen_preparation(db_session, **values)
     rounds.assign_to_group(db_session, body_id=world.group.id, **values)
-    assert standing(db_session, made).number == 1
+    assert get_latest_round(db_session, application).number == 1
 
 
 def test_after_a_referral_back_a_new_round_begins(db_session, world, application):
-    position(db_session, world, application)
-    rounds.close_round(db_session, actor=office(world), application_id=application.id)
+    set_position(db_session, world, application)
+    rounds.close_round(db_session, actor=director_actor(world), application_id=application.id)
     application.state = ApplicationState.REGISTERED  # as the board's attested § does it
     db_session.flush()
     rounds.assign_to_group(
-        db_session, actor=office(world), application_id=application.id, body_id=world.group.id
+        db_session,
+        actor=director_actor(world),
+        application_id=application.id,
+        body_id=world.group.id,
     )
 
     latest, earlier = queries.list_rounds(db_session, application.id)
@@ -258,22 +269,28 @@ def test_after_a_referral_back_a_new_round_begins(db_session, world, application
 def test_an_application_that_is_withdrawn_is_not_written_about(db_session, world, application):
     application.state = ApplicationState.WITHDRAWN
     db_session.flush()
-    refused(
+    assert_refused(
         "preparation.none_open",
         rounds.close_round,
         db_session,
-        actor=office(world),
+        actor=director_actor(world),
         application_id=application.id,
     )
 
 
 def test_rule_k12_the_board_gets_hints_of_who_may_be_recused(db_session, world):
     answers = full_answers(parties={"owner": "Älvby kommun"})
-    made = create_application(db_session, state=ApplicationState.READY_FOR_BOARD, answers=answers)
+    application = create_application(
+        db_session, state=ApplicationState.READY_FOR_BOARD, answers=answers
+    )
     world.chair.person.organisation = "Medlefors folkhögskola"
     db_session.flush()
 
-    (hints,) = [found for found in recusal_hints(db_session, made.case_id) if found]
+    (hints,) = [
+        subscriber_hints
+        for subscriber_hints in recusal_hints(db_session, application.case_id)
+        if subscriber_hints
+    ]
     reasons = {hint.name: hint.reason for hint in hints}
     assert "arbetar hos Medlefors folkhögskola, som är sökande" in reasons["Bo Almqvist"]
     assert "Älvby kommun är insatsägare" in reasons["Mia Brolin"]
@@ -284,12 +301,14 @@ def test_rule_k12_the_board_gets_hints_of_who_may_be_recused(db_session, world):
 def test_facts_are_read_in_two_statements_however_many_have_answered(
     db_session, world, application, counting
 ):
-    answer(db_session, world, application, 0)
+    send_opinion_for_member(db_session, world, application, 0)
     db_session.commit()
-    with counting() as seen:
+    with counting() as statements:
         queries.list_rounds(db_session, application.id)
 
-    assert len([s for s in seen if s.lstrip().startswith("SELECT")]) == 2
+    assert (
+        len([statement for statement in statements if statement.lstrip().startswith("SELECT")]) == 2
+    )
 
 
 @pytest.mark.parametrize(
@@ -303,9 +322,7 @@ def test_facts_are_read_in_two_statements_however_many_have_answered(
         "position = 'maybe', position_at = '2017-02-15 10:00'",
     ],
 )
-def test_the_database_refuses_a_position_that_says_half_a_thing(
-    db_session, world, application, change
-):
+def test_database_refuses_incomplete_position(db_session, world, application, change):
     with pytest.raises(IntegrityError), db_session.begin_nested():
         db_session.execute(
             text(f"UPDATE preparation SET {change} WHERE application_id = :id"),
@@ -326,31 +343,37 @@ def test_the_database_holds_one_open_round_of_an_application(db_session, world, 
         db_session.flush()
 
 
-def test_rule_k12_whoever_writes_the_application_is_pointed_out(db_session, world):
+def test_rule_k12_author_of_application_gets_recusal_hint(db_session, world):
     chair = world.chair.person
-    made = create_application(db_session, applicant=chair, state=ApplicationState.ON_AGENDA)
+    application = create_application(db_session, applicant=chair, state=ApplicationState.ON_AGENDA)
 
-    (hints,) = [found for found in recusal_hints(db_session, made.case_id) if found]
-    access = applications.load_access(db_session, made)
-    own = list_own_recusal_hints(db_session, access=access, person_id=chair.id, member="Ingen")
+    (hints,) = [
+        subscriber_hints
+        for subscriber_hints in recusal_hints(db_session, application.case_id)
+        if subscriber_hints
+    ]
+    access = applications.load_access(db_session, application)
+    personal_hints = list_own_recusal_hints(
+        db_session, access=access, person_id=chair.id, member="Ingen"
+    )
 
     (pointed,) = [hint.reason for hint in hints if hint.person_id == chair.id]
     assert "skriver på ansökan" in pointed.split("; ")
-    assert own == ("Du skriver på ansökan",)
+    assert personal_hints == ("Du skriver på ansökan",)
 
 
-def test_an_extension_in_time_only_tells_the_group_the_old_day_and_the_new(db_session, world):
+def test_email_about_time_extension_gives_old_and_new_end_date(db_session, world):
     world.group_users[0].person.email = "en.medlem@alvbygden.example"
     earlier = create_application(db_session, state=ApplicationState.DECIDED)
     answers = full_answers(initiative={"kind": "extension", "ends_on": "2020-12-31"})
     del answers["budget"]
-    made = create_application(
+    extension = create_application(
         db_session, state=ApplicationState.REGISTERED, answers=answers, extends_id=earlier.id
     )
     rounds.assign_to_group(
         db_session,
-        actor=office(world),
-        application_id=made.id,
+        actor=director_actor(world),
+        application_id=extension.id,
         body_id=world.group.id,
         notify=True,
     )

@@ -15,10 +15,10 @@ from app.kernel.core.actor import Role
 from tests.factories.applications import create_application
 from tests.factories.people import actor_for, create_world
 from tests.integration.funding.preparation.preparing_acts import (
-    answer,
+    director_actor,
+    get_latest_round,
     member,
-    office,
-    standing,
+    send_opinion_for_member,
 )
 
 pytestmark = pytest.mark.usefixtures("clock")
@@ -30,22 +30,22 @@ def world(db_session):
     return create_world(db_session, logins=False)
 
 
-def page_of(application, rest=""):
-    return f"/ansokningar/{application.id}/beredning{rest}"
+def preparation_url(application, suffix=""):
+    return f"/ansokningar/{application.id}/beredning{suffix}"
 
 
 def test_the_office_gives_an_application_to_a_group(client, sign_in, db_session, world, outbox):
-    made = create_application(db_session, state=ApplicationState.REGISTERED)
+    application = create_application(db_session, state=ApplicationState.REGISTERED)
     sign_in(client, world.director)
-    assert "Lämna till beredning" in client.get(page_of(made)).words
+    assert "Lämna till beredning" in client.get(preparation_url(application)).words
 
-    page = client.get(page_of(made, "/ny"))
+    page = client.get(preparation_url(application, "/ny"))
     assert "Arbetsförmedlingen, Försäkringskassan" in page.words
     values = page.form() | {"due_on": "2017-02-20", "meets_on": "2017-02-24"}
-    answered = client.post(page_of(made, "/ny"), data=values)
+    response = client.post(preparation_url(application, "/ny"), data=values)
 
-    assert answered.status_code == 303
-    assert "0 av 5 har svarat" in client.get(answered.location).words
+    assert response.status_code == 303
+    assert "0 av 5 har svarat" in client.get(response.location).words
     mails = outbox()
     assert len(mails) == 5
     assert mails[0].heading == "Att yttra sig om: Vägen vidare, svara senast 20 februari"
@@ -54,7 +54,7 @@ def test_the_office_gives_an_application_to_a_group(client, sign_in, db_session,
 
 
 @pytest.mark.parametrize(
-    ("values", "sentence"),
+    ("values", "error"),
     [
         ({"due_on": "2017-02-01"}, "Datumet har passerat."),
         ({"due_on": "2017-02-25", "meets_on": "2017-02-24"}, "Be om yttranden senast den dagen."),
@@ -62,73 +62,75 @@ def test_the_office_gives_an_application_to_a_group(client, sign_in, db_session,
         ({"body_id": ""}, "Välj vilken grupp"),
     ],
 )
-def test_what_is_wrong_stands_beside_the_field_and_nothing_is_assigned(
-    client, sign_in, db_session, world, values, sentence
+def test_invalid_assignment_shows_field_error_and_assigns_nothing(
+    client, sign_in, db_session, world, values, error
 ):
-    made = create_application(db_session, state=ApplicationState.REGISTERED)
+    application = create_application(db_session, state=ApplicationState.REGISTERED)
     sign_in(client, world.director)
-    page = client.get(page_of(made, "/ny"))
-    answered = client.post(page_of(made, "/ny"), data=page.form() | values)
+    page = client.get(preparation_url(application, "/ny"))
+    response = client.post(preparation_url(application, "/ny"), data=page.form() | values)
 
-    assert answered.status_code == 422
-    assert sentence in answered.words
-    assert queries.find_latest_round(db_session, made.id) is None
+    assert response.status_code == 422
+    assert error in response.words
+    assert queries.find_latest_round(db_session, application.id) is None
 
 
 def test_the_panel_of_the_workspace_hides_and_shows_as_the_pages_do(
     app, db_session, world, application
 ):
-    answer(db_session, world, application, 2, stance=Stance.REJECT, text=SECRET)
+    send_opinion_for_member(db_session, world, application, 2, stance=Stance.REJECT, text=SECRET)
     access = all_queries.load_access(db_session, application)
 
-    def panel(actor, made=application, facts=access):
+    def render_panel(actor, shown_application=application, facts=access):
         with app.test_request_context():
-            return render_preparation_panel(db_session, made, facts, actor)
+            return render_preparation_panel(db_session, shown_application, facts, actor)
 
-    bound = panel(member(world, 0))
+    bound = render_panel(member(world, 0))
     assert "Skriv yttrandet från Arbetsförmedlingen" in bound
     assert SECRET not in bound
-    assert SECRET in panel(office(world))
+    assert SECRET in render_panel(director_actor(world))
     stranger = actor_for(world.group_users[0], (Role.APPLICANT, None))
-    assert panel(stranger) is None
+    assert render_panel(stranger) is None
     new = create_application(db_session, state=ApplicationState.REGISTERED)
-    assert panel(office(world), new, all_queries.load_access(db_session, new)) is None
+    assert (
+        render_panel(director_actor(world), new, all_queries.load_access(db_session, new)) is None
+    )
 
 
 def test_the_office_writes_the_position_and_ends_the_preparation(
     client, sign_in, db_session, world, application
 ):
-    answer(db_session, world, application, 0)
-    answer(db_session, world, application, 1)
+    send_opinion_for_member(db_session, world, application, 0)
+    send_opinion_for_member(db_session, world, application, 1)
     sign_in(client, world.director)
-    page = client.get(page_of(application, "/stallningstagande"))
+    page = client.get(preparation_url(application, "/stallningstagande"))
     assert "Förslaget följer majoriteten" in page.words
     values = page.form()
     assert values["stance"] == "Tillstyrker"
-    answered = client.post(page_of(application, "/stallningstagande"), data=values)
-    assert "LSG tillstyrker ansökan." in client.get(answered.location).words
+    response = client.post(preparation_url(application, "/stallningstagande"), data=values)
+    assert "LSG tillstyrker ansökan." in client.get(response.location).words
 
-    ended = client.post(page_of(application, "/klar"))
+    ended = client.post(preparation_url(application, "/klar"))
     assert ended.status_code == 303
     db_session.expire_all()
     assert application.state is ApplicationState.READY_FOR_BOARD
-    back = client.post(page_of(application, "/ta-tillbaka"))
-    assert "Avsluta beredningen" in client.get(back.location).words
+    reopened = client.post(preparation_url(application, "/ta-tillbaka"))
+    assert "Avsluta beredningen" in client.get(reopened.location).words
 
 
 def test_a_refused_step_says_why_on_the_same_page(client, sign_in, world, application):
     sign_in(client, world.director)
-    answered = client.post(page_of(application, "/klar"))
+    answered = client.post(preparation_url(application, "/klar"))
     assert answered.status_code == 422
     assert "Gruppens ställningstagande saknas" in answered.words
-    assert client.post(page_of(application, "/ta-tillbaka")).status_code == 422
+    assert client.post(preparation_url(application, "/ta-tillbaka")).status_code == 422
 
 
 def test_a_position_that_cannot_be_is_refused_beside_the_amount(
     client, sign_in, world, application
 ):
     sign_in(client, world.director)
-    address = page_of(application, "/stallningstagande")
+    address = preparation_url(application, "/stallningstagande")
     values = client.get(address).form() | {"stance": "Tillstyrker delvis", "text": "Skäl"}
     answered = client.post(address, data=values)
 
@@ -138,7 +140,7 @@ def test_a_position_that_cannot_be_is_refused_beside_the_amount(
 
 def test_the_time_can_be_changed(client, sign_in, db_session, world, application):
     sign_in(client, world.director)
-    address = page_of(application, "/tid")
+    address = preparation_url(application, "/tid")
     values = client.get(address).form()
     assert values["due_on"] == "2017-02-20"
     assert client.post(address, data=values | {"due_on": "2017-02-01"}).status_code == 422
@@ -147,90 +149,92 @@ def test_the_time_can_be_changed(client, sign_in, db_session, world, application
 
 
 def test_to_the_board_without_preparation(client, sign_in, db_session, world):
-    made = create_application(db_session, state=ApplicationState.REGISTERED)
+    application = create_application(db_session, state=ApplicationState.REGISTERED)
     sign_in(client, world.director)
-    address = page_of(made, "/utan")
-    assert client.post(address, data=client.get(address).form()).status_code == 422
-    answered = client.post(address, data={"reason": "Liten ändring."} | client.get(address).form())
-    assert answered.status_code == 422  # the empty field of the form wins
-    answered = client.post(address, data=client.get(address).form() | {"reason": "Liten ändring."})
-    assert answered.status_code == 303
-    assert client.get(address).status_code == 404
+    url = preparation_url(application, "/utan")
+    assert client.post(url, data=client.get(url).form()).status_code == 422
+    response = client.post(url, data={"reason": "Liten ändring."} | client.get(url).form())
+    assert response.status_code == 422  # the empty field of the form wins
+    response = client.post(url, data=client.get(url).form() | {"reason": "Liten ändring."})
+    assert response.status_code == 303
+    assert client.get(url).status_code == 404
 
 
 def test_pages_of_another_state_do_not_exist(client, sign_in, db_session, world):
-    made = create_application(db_session, state=ApplicationState.SUBMITTED)
+    application = create_application(db_session, state=ApplicationState.SUBMITTED)
     sign_in(client, world.director)
     for rest in ("/ny", "/tid", "/stallningstagande", "/utan"):
-        assert client.get(page_of(made, rest)).status_code == 404
-    assert "Ansökan bereds inte ännu" in client.get(page_of(made)).words
-    made.state = ApplicationState.IN_PREPARATION
+        assert client.get(preparation_url(application, rest)).status_code == 404
+    assert "Ansökan bereds inte ännu" in client.get(preparation_url(application)).words
+    application.state = ApplicationState.IN_PREPARATION
     db_session.flush()
-    assert client.get(page_of(made, "/tid")).status_code == 404
+    assert client.get(preparation_url(application, "/tid")).status_code == 404
 
 
 def test_the_brief_is_read_made_and_registered(client, sign_in, db_session, world, application):
-    answer(db_session, world, application, 0)
+    send_opinion_for_member(db_session, world, application, 0)
     sign_in(client, world.director)
-    address = page_of(application, "/underlag")
-    page = client.get(address)
+    url = preparation_url(application, "/underlag")
+    page = client.get(url)
     assert "inte gjort i Word ännu" in page.words
-    assert client.get(f"{address}.docx").status_code == 404
-    made = client.post(address)
+    assert client.get(f"{url}.docx").status_code == 404
+    response = client.post(url)
 
-    assert "registrerat i ärendet" in client.get(made.location).words
-    file = client.get(f"{address}.docx")
+    assert "registrerat i ärendet" in client.get(response.location).words
+    file = client.get(f"{url}.docx")
     assert file.status_code == 200
     assert file.headers["Content-Disposition"].startswith("attachment")
-    answer(db_session, world, application, 1)
-    assert "Något har ändrats" in client.get(address).words
+    send_opinion_for_member(db_session, world, application, 1)
+    assert "Något har ändrats" in client.get(url).words
 
 
 def test_the_brief_can_be_read_and_not_made_by_a_member(
     client, sign_in, db_session, world, application
 ):
-    answer(db_session, world, application, 0)
+    send_opinion_for_member(db_session, world, application, 0)
     sign_in(client, world.group_users[0])
-    address = page_of(application, "/underlag")
+    address = preparation_url(application, "/underlag")
     assert "Yttranden" in client.get(address).words
     client.post(address)
     assert queries.find_stored_brief(db_session, application.case_id) is None
 
 
-def test_the_office_is_told_when_all_have_answered_and_when_the_day_has_come(
+def test_office_gets_tasks_for_position_and_proposal(
     client, sign_in, db_session, world, application, clock
 ):
     sign_in(client, world.director)
     assert "ställningstagande om Vägen vidare" not in client.get("/oversikt").words
     for index in range(5):
         stance = Stance.REJECT if index == 4 else Stance.GRANT
-        answer(db_session, world, application, index, stance=stance)
+        send_opinion_for_member(db_session, world, application, index, stance=stance)
     page = client.get("/oversikt")
     assert "Skriv gruppens ställningstagande om Vägen vidare" in page.words
     assert "LSG: 5 av 5 har svarat, delade meningar" in page.words
-    found = standing(db_session, application)
+    preparation = get_latest_round(db_session, application)
     rounds.set_position(
         db_session,
-        actor=office(world),
+        actor=director_actor(world),
         application_id=application.id,
-        version=found.version_id,
+        version=preparation.version_id,
         stance=Stance.GRANT,
     )
     assert "Skriv förslag till beslut om Vägen vidare" in client.get("/oversikt").words
 
 
-def test_the_preparation_of_many_rounds_asks_no_more(
+def test_preparation_page_query_count_does_not_grow_with_opinions(
     client, sign_in, db_session, world, application, counting
 ):
     sign_in(client, world.director)
 
-    def statements():
-        client.get(page_of(application))
-        with counting() as seen:
-            client.get(page_of(application))
-        return len([s for s in seen if s.lstrip().startswith("SELECT")])
+    def count_selects():
+        client.get(preparation_url(application))
+        with counting() as queries_run:
+            client.get(preparation_url(application))
+        return len(
+            [statement for statement in queries_run if statement.lstrip().startswith("SELECT")]
+        )
 
-    first = statements()
+    first = count_selects()
     assert member(world, 0).roles == {Role.MEMBER}
-    answer(db_session, world, application, 0)
-    assert statements() == first
+    send_opinion_for_member(db_session, world, application, 0)
+    assert count_selects() == first

@@ -42,59 +42,65 @@ Y2021 = {
 
 def invented_genders(women, reasons):
     """Invent genders for those who ended, women first; the printed report has none."""
-    found = {"ended-women": 0, "ended-men": 0}
+    counts = {"ended-women": 0, "ended-men": 0}
     for key, number in reasons.items():
-        hers = min(number, women - found["ended-women"])
-        for gender, part in (("women", hers), ("men", number - hers)):
-            found[f"why-{key}-{gender}"] = part
-            found[f"ended-{gender}"] += part
-    return found
+        women_ended = min(number, women - counts["ended-women"])
+        for gender, part in (("women", women_ended), ("men", number - women_ended)):
+            counts[f"why-{key}-{gender}"] = part
+            counts[f"ended-{gender}"] += part
+    return counts
 
 
-def row(total, women, men, others=0, referred=None, **reasons):
-    found = {"own_total": total, "new-women": women, "new-men": men, "new-not_stated": others}
+def build_participant_answers(total, women, men, others=0, referred=None, **reasons):
+    answers = {"own_total": total, "new-women": women, "new-men": men, "new-not_stated": others}
     keys = ("municipality", "region", "fk", "af", "own_wish") if referred else ("unknown_referrer",)
-    found |= {
+    answers |= {
         f"from-{key}": n for key, n in zip(keys, referred or [women + men + others], strict=False)
     }
-    return found | invented_genders(women, reasons)
+    return answers | invented_genders(women, reasons)
 
 
 FAULTS = {
     "2021-026: 11 + 11 + 1 printed as 22": (
-        row(22, 11, 11, 1),
+        build_participant_answers(22, 11, 11, 1),
         "ger 23 deltagare under perioden, men er lista har 22",
     ),
     "2021-027: 15 ended and 21 ongoing of 34": (
-        row(34, 15, 19, unknown_reason=15) | {"own_ongoing": 21},
+        build_participant_answers(34, 15, 19, unknown_reason=15) | {"own_ongoing": 21},
         "ger 19 pågående vid slutet, men er lista har 21",
     ),
     "2021-028: 224 + 170 printed as 395": (
-        row(395, 0, 0, 224) | {"volume": 170},
+        build_participant_answers(395, 0, 0, 224) | {"volume": 170},
         "ger 394 deltagare under perioden, men er lista har 395",
     ),
     # Printed in per cent, entered as of a hundred people.
-    "2021-030: referrers are 95 %": (row(100, 0, 0, 100, (65, 0, 6, 9, 15)), "Det saknas 5."),
-    "2021-031: referrers are 87 %": (row(100, 0, 0, 100, (50, 0, 0, 0, 37)), "Det saknas 13."),
+    "2021-030: referrers are 95 %": (
+        build_participant_answers(100, 0, 0, 100, (65, 0, 6, 9, 15)),
+        "Det saknas 5.",
+    ),
+    "2021-031: referrers are 87 %": (
+        build_participant_answers(100, 0, 0, 100, (50, 0, 0, 0, 37)),
+        "Det saknas 13.",
+    ),
     "2024-023: 67 referred of 69": (
-        row(69, 37, 32, 0, (12, 33, 10, 12)),
+        build_participant_answers(69, 37, 32, 0, (12, 33, 10, 12)),
         "är 69, men summan av de remitterade är 67",
     ),
     "2024-024: 50 referred of 71": (
-        row(71, 39, 32, 0, (26, 11, 8, 5)),
+        build_participant_answers(71, 39, 32, 0, (26, 11, 8, 5)),
         "är 71, men summan av de remitterade är 50",
     ),
 }
 
 
 @pytest.fixture
-def enter(db_session, office, clock):
+def send_yearly_report(db_session, office, clock):
     clock.stop("2025-01-10T12:00")
 
     def send(name, year, answers, goals=(0, 0)):
-        found = create_initiative(db_session, office, name, year=year, rhythm=Rhythm.YEAR)
-        found.goals = [{"goal": f"Provmål {at}"} for at in range(goals[1])]
-        sheet = build_sheet(db_session, queries.get_schedule(db_session, found), 1)
+        initiative = create_initiative(db_session, office, name, year=year, rhythm=Rhythm.YEAR)
+        initiative.goals = [{"goal": f"Provmål {at}"} for at in range(goals[1])]
+        sheet = build_sheet(db_session, queries.get_schedule(db_session, initiative), 1)
         rest = dict.fromkeys([*sheet.lines, "forecast"], 0) | {"happened": "Provtext"}
         rest |= {
             f"{key}-{part}": "Provtext" for key, part in product(sheet.goals, ("result", "comment"))
@@ -103,20 +109,20 @@ def enter(db_session, office, clock):
             f"{key}-verdict": "reached" if at < goals[0] else "missed"
             for at, key in enumerate(sheet.goals)
         }
-        which = {"actor": office, "initiative": found, "number": 1}
-        saved = services.save_report(db_session, version=0, answers=rest | answers, **which)
-        services.send_report(db_session, version=saved.version_id, **which)
-        return found
+        report_ref = {"actor": office, "initiative": initiative, "number": 1}
+        saved = services.save_report(db_session, version=0, answers=rest | answers, **report_ref)
+        services.send_report(db_session, version=saved.version_id, **report_ref)
+        return initiative
 
     return send
 
 
-def nothing_more(session, office, found):
+def waive_final_report(session, office, initiative):
     """Waive the final report, which covers the following year."""
-    services.waive_report(session, actor=office, initiative=found, number=2, reason="Provtext")
+    services.waive_report(session, actor=office, initiative=initiative, number=2, reason="Provtext")
 
 
-def year_of(session, year, least=0):
+def compute_situation(session, year, least=0):
     return load_situation(
         session,
         queries.list_all_schedules(session),
@@ -126,69 +132,95 @@ def year_of(session, year, least=0):
     )
 
 
-def printed(line):
+def extract_printed_columns(line):
     return line["participants"], line["women"], line["men"], line["ended"] or None
 
 
-def test_2024_gives_the_printed_totals_and_none_of_the_misprints(db_session, office, enter):
-    nothing_more(db_session, office, enter("Året innan", 2023, row(288, 0, 0, 288)))
+def test_2024_gives_the_printed_totals_and_none_of_the_misprints(
+    db_session, office, send_yearly_report
+):
+    waive_final_report(
+        db_session,
+        office,
+        send_yearly_report("Året innan", 2023, build_participant_answers(288, 0, 0, 288)),
+    )
     for name, (people, ended, goals) in Y2024.items():
-        enter(name, 2024, row(*people[:3], **dict(zip(REASONS, ended, strict=True))), goals)
+        send_yearly_report(
+            name,
+            2024,
+            build_participant_answers(*people[:3], **dict(zip(REASONS, ended, strict=True))),
+            goals,
+        )
 
-    found = year_of(db_session, 2024)
+    year_situation = compute_situation(db_session, 2024)
 
-    assert [printed(one) for one in found.results.lines.values()] == [
-        one[0] for one in Y2024.values()
+    assert [extract_printed_columns(line) for line in year_situation.results.lines.values()] == [
+        expected[0] for expected in Y2024.values()
     ]
-    assert printed(found.results.whole) == (222, 130, 92, 92)
-    assert [one.value for one in found.results.reasons][2:] == [28, 36]  # 36 was also printed as 35
-    assert [describe_goals_reached(one.goals)[:6] for one in found.standings[:4]] == [
+    assert extract_printed_columns(year_situation.results.whole) == (222, 130, 92, 92)
+    assert [reason.value for reason in year_situation.results.reasons][2:] == [
+        28,
+        36,
+    ]  # 36 was also printed as 35
+    assert [
+        describe_goals_reached(standing.goals)[:6] for standing in year_situation.standings[:4]
+    ] == [
         "3 av 5",
         "7 av 8",
         "1 av 3",
         "4 av 5",
     ]
-    assert " ".join(found.summary.split()) == (  # printed as −29 %, 58,5 % and 31 %
+    assert " ".join(year_situation.summary.split()) == (  # printed as −29 %, 58,5 % and 31 %
         "Rapporterna omfattar 222 deltagare, mot 288 året innan (−23 %). "
         "130 av 222 deltagare (59 %) är kvinnor. "
         "28 av 92 avslutade (30 %) gick till arbete eller studier."
     )
-    outside = year_of(db_session, 2024, least=5).results
-    assert outside.whole == found.results.whole
-    assert not {n for one in outside.lines.values() for n in one.values()} & {1, 2, 3, 4}
+    outside = compute_situation(db_session, 2024, least=5).results
+    assert outside.whole == year_situation.results.whole
+    assert not {n for line in outside.lines.values() for n in line.values()} & {1, 2, 3, 4}
 
 
-def test_a_year_is_compared_only_when_everybody_has_reported(db_session, office, enter):
-    earlier = enter("Året innan", 2023, row(30, 0, 0, 30))
-    enter("Först", 2024, row(10, 0, 0, 10))
-    assert "året innan" not in year_of(db_session, 2024).summary
+def test_a_year_is_compared_only_when_everybody_has_reported(
+    db_session, office, send_yearly_report
+):
+    earlier = send_yearly_report("Året innan", 2023, build_participant_answers(30, 0, 0, 30))
+    send_yearly_report("Först", 2024, build_participant_answers(10, 0, 0, 10))
+    assert "året innan" not in compute_situation(db_session, 2024).summary
 
-    nothing_more(db_session, office, earlier)
+    waive_final_report(db_session, office, earlier)
 
-    assert "mot 30 året innan" in year_of(db_session, 2024).summary
+    assert "mot 30 året innan" in compute_situation(db_session, 2024).summary
 
 
-def test_2021_gives_the_printed_rows_and_their_own_sum(db_session, enter):
+def test_2021_gives_the_printed_rows_and_their_own_sum(db_session, send_yearly_report):
     """The print's total of 395 is no sum of its rows, and is refused by itself (2021-028)."""
     for name, (*people, ended) in Y2021.items():
-        enter(name, 2021, row(*people, unknown_reason=ended or 0))
-    lines = year_of(db_session, 2021).results.lines.values()
-    assert [printed(one) for one in lines] == list(Y2021.values())
-    enter("I, utan den som är för mycket", 2021, row(22, 11, 11))
-    enter("J, utan de pågående", 2021, row(34, 15, 19, unknown_reason=15))
-    assert year_of(db_session, 2021).results.whole["participants"] == 437
+        send_yearly_report(
+            name, 2021, build_participant_answers(*people, unknown_reason=ended or 0)
+        )
+    lines = compute_situation(db_session, 2021).results.lines.values()
+    assert [extract_printed_columns(line) for line in lines] == list(Y2021.values())
+    send_yearly_report("I, utan den som är för mycket", 2021, build_participant_answers(22, 11, 11))
+    send_yearly_report(
+        "J, utan de pågående", 2021, build_participant_answers(34, 15, 19, unknown_reason=15)
+    )
+    assert compute_situation(db_session, 2021).results.whole["participants"] == 437
 
 
-def test_each_sum_that_was_printed_wrong_is_refused_with_its_numbers(enter):
+def test_each_sum_that_was_printed_wrong_is_refused_with_its_numbers(send_yearly_report):
     for name, (answers, words) in FAULTS.items():
         with pytest.raises(DomainError) as refusal:
-            enter("Provinsats", int(name[:4]), answers)
+            send_yearly_report("Provinsats", int(name[:4]), answers)
         assert words in format_error(refusal.value), name
-    enter("Går ihop", 2024, row(52, 32, 20, 0, (26, 18, 1, 7)))
+    send_yearly_report("Går ihop", 2024, build_participant_answers(52, 32, 20, 0, (26, 18, 1, 7)))
 
 
-def test_a_share_is_printed_with_its_part_and_its_whole(db_session, enter):
+def test_a_share_is_printed_with_its_part_and_its_whole(db_session, send_yearly_report):
     """2021 gave 41 % for 6 of 29, and three percentages for one group; none can be typed."""
-    enter("F", 2021, row(29, 11, 18, work=6, studies=6, unknown_reason=17))
+    send_yearly_report(
+        "F", 2021, build_participant_answers(29, 11, 18, work=6, studies=6, unknown_reason=17)
+    )
 
-    assert "12 av 29 avslutade (41 %)" in " ".join(year_of(db_session, 2021).summary.split())
+    assert "12 av 29 avslutade (41 %)" in " ".join(
+        compute_situation(db_session, 2021).summary.split()
+    )

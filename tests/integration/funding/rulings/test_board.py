@@ -44,13 +44,13 @@ def world(db_session, clock):
 
 @pytest.fixture
 def application(db_session, world):
-    return board.ready(db_session, world)
+    return board.create_ready_application(db_session, world)
 
 
 def test_one_click_puts_the_case_with_clauses_and_papers_on_the_agenda(
     db_session, world, application
 ):
-    meeting = board.placed(db_session, world, application)
+    meeting = board.place_on_agenda(db_session, world, application)
     item = agenda_queries.find_item_about_case(
         db_session, meeting_id=meeting.id, case_id=application.case_id
     )
@@ -62,23 +62,23 @@ def test_one_click_puts_the_case_with_clauses_and_papers_on_the_agenda(
         "Ansökan, Vägen vidare"
     ]
     assert queries.find_proposal(db_session, application.id).meeting_on == meeting.held_on
-    (stands,) = proposals.list_meetings_with_case(db_session, application)
-    assert stands.meeting_id == meeting.id
+    (placement,) = proposals.list_meetings_with_case(db_session, application)
+    assert placement.meeting_id == meeting.id
 
 
-def test_putting_it_there_again_writes_the_same_item_anew(db_session, world, application):
-    meeting = board.placed(db_session, world, application)
+def test_placing_case_again_rewrites_same_item(db_session, world, application):
+    meeting = board.place_on_agenda(db_session, world, application)
     board.propose(db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF)
-    board.placed(db_session, world, application, meeting)
-    rows = [i for i in agenda.load_agenda(db_session, meeting.id) if i.case_id]
+    board.place_on_agenda(db_session, world, application, meeting)
+    rows = [item for item in agenda.load_agenda(db_session, meeting.id) if item.case_id]
     assert len(rows) == 1
     assert rows[0].clauses[0].endswith("och i övrigt avslå den")
     assert len(rows[0].annexes) == 1
 
 
-def test_the_day_that_it_comes_up_follows_the_meeting(db_session, world, application):
+def test_proposal_meeting_date_follows_rescheduled_meeting(db_session, world, application):
     board.propose(db_session, world, application)
-    meeting = board.placed(db_session, world, application)
+    meeting = board.place_on_agenda(db_session, world, application)
     later = meeting.held_on + timedelta(days=7)
     planning.edit_meeting(
         db_session,
@@ -111,9 +111,9 @@ def test_without_a_proposal_nothing_comes_on_the_agenda(db_session, world, appli
 def test_a_meeting_that_has_begun_takes_no_more_cases(db_session, world, application):
     meeting = create_meeting(db_session, world)
     board.propose(db_session, world, application)
-    board.opened(db_session, world, meeting)
+    board.summon_and_open(db_session, world, meeting)
     with pytest.raises(DomainError, match=r"board\.no_such_meeting"):
-        board.placed(db_session, world, application, meeting)
+        board.place_on_agenda(db_session, world, application, meeting)
 
 
 def test_what_is_not_on_an_agenda_cannot_be_taken_off(db_session, world, application):
@@ -140,25 +140,31 @@ def test_a_proposal_of_more_than_is_now_applied_for_comes_on_no_agenda(
 
 
 def test_a_draft_gets_no_proposal(db_session, world):
-    draft = board.ready(db_session, world, state=ApplicationState.DRAFT)
+    draft = board.create_ready_application(db_session, world, state=ApplicationState.DRAFT)
     with pytest.raises(DomainError, match=r"board\.no_proposal_now"):
         board.propose(db_session, world, draft)
 
 
 def test_the_stated_decision_is_worded_in_the_open_paragraph(db_session, world, application):
-    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
-    board.state(db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF)
-    (clause,) = board.clauses_of(db_session, meeting, application.case_id)
+    meeting = board.summon_and_open(
+        db_session, world, board.place_on_agenda(db_session, world, application)
+    )
+    board.enter_ruling(
+        db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF
+    )
+    (clause,) = board.get_case_clauses(db_session, meeting, application.case_id)
     assert "till en del, med högst 300\xa0000\xa0kr" in clause
     assert application.state is ApplicationState.ON_AGENDA
 
 
 def test_rule_dec_only_the_last_signature_decides(db_session, world, application):
     """Rule DEC: stated, read, closed, frozen and half signed is not decided."""
-    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
-    board.state(db_session, world, application)
+    meeting = board.summon_and_open(
+        db_session, world, board.place_on_agenda(db_session, world, application)
+    )
+    board.enter_ruling(db_session, world, application)
     assert application.state is ApplicationState.ON_AGENDA
-    board.attested(db_session, world, meeting)
+    board.close_and_attest(db_session, world, meeting)
     assert application.state is ApplicationState.DECIDED
     assert application.outcome is ApplicationOutcome.GRANTED
     assert application.granted_ore == application.applied_ore == 60_000_000
@@ -172,8 +178,10 @@ def test_rule_dec_frozen_minutes_without_every_signature_decide_nothing(
     db_session, world, application
 ):
     """Rule DEC."""
-    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
-    board.state(db_session, world, application)
+    meeting = board.summon_and_open(
+        db_session, world, board.place_on_agenda(db_session, world, application)
+    )
+    board.enter_ruling(db_session, world, application)
     cycle.read_every_decision(db_session, world, meeting)
     session.close_meeting(
         db_session, actor=cycle.office(world), meeting=meeting, closed_at=cycle.time(14)
@@ -190,7 +198,7 @@ def test_rule_dec_the_database_refuses_an_outcome_without_an_attested_paragraph(
     db_session, world, application
 ):
     """Rule DEC: around the service, by SQL, with a record of the case that is no decision."""
-    made = register.register_record(
+    record = register.register_record(
         db_session,
         actor=None,
         case_id=application.case_id,
@@ -206,19 +214,21 @@ def test_rule_dec_the_database_refuses_an_outcome_without_an_attested_paragraph(
         "WHERE id = :id"
     )
     with pytest.raises(IntegrityError):
-        db_session.execute(statement, {"record": made.id, "id": application.id})
+        db_session.execute(statement, {"record": record.id, "id": application.id})
 
 
-def test_rule_dec_what_came_back_from_the_minutes_is_never_changed(db_session, world, application):
+def test_rule_dec_recorded_decision_is_immutable(db_session, world, application):
     """Rule DEC."""
-    board.decided(db_session, world, application=application)
+    board.create_decided_application(db_session, world, application=application)
     with pytest.raises(DBAPIError):
         db_session.execute(text("UPDATE recorded_decision SET paragraph_label = '§ 1'"))
 
 
 def test_a_paragraph_that_nobody_changed_grants_what_was_proposed(db_session, world, application):
-    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
-    board.attested(db_session, world, meeting)
+    meeting = board.summon_and_open(
+        db_session, world, board.place_on_agenda(db_session, world, application)
+    )
+    board.close_and_attest(db_session, world, meeting)
     assert application.granted_ore == 60_000_000
     assert queries.find_decision_with_paragraph(db_session, application.id)[1].clauses == [GRANTED]
 
@@ -226,14 +236,18 @@ def test_a_paragraph_that_nobody_changed_grants_what_was_proposed(db_session, wo
 def test_rule_dec_a_paragraph_that_was_signed_as_text_waits_for_two_people(
     db_session, world, application
 ):
-    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
+    meeting = board.summon_and_open(
+        db_session, world, board.place_on_agenda(db_session, world, application)
+    )
     clauses = ["avslå ansökan med motiveringen att medel saknas"]
     earlier_release.attest_as_text(db_session, world, meeting, application.case_id, clauses)
     assert application.state is ApplicationState.ON_AGENDA
     waiting = queries.find_paragraph_awaiting_ruling(db_session, application)
     assert waiting.clauses == clauses
 
-    rejection = board.ruling(db_session, application, DecisionKind.REJECT, reasons="Medel saknas.")
+    rejection = board.build_ruling(
+        db_session, application, DecisionKind.REJECT, reasons="Medel saknas."
+    )
     decisions.state_and_confirm(db_session, world, application.case_id, rejection)
 
     assert application.outcome is ApplicationOutcome.REJECTED
@@ -242,11 +256,13 @@ def test_rule_dec_a_paragraph_that_was_signed_as_text_waits_for_two_people(
 
 
 def test_the_same_paragraph_twice_changes_nothing(db_session, world, application):
-    board.decided(db_session, world, application=application)
+    board.create_decided_application(db_session, world, application=application)
     row = db_session.scalars(select(RecordedDecision)).one()
     version = application.version_id
     (signed,) = matter_queries.list_signed(db_session, application.case_id)
-    rejection = board.ruling(db_session, application, DecisionKind.REJECT, reasons="Medel saknas.")
+    rejection = board.build_ruling(
+        db_session, application, DecisionKind.REJECT, reasons="Medel saknas."
+    )
     register.decision_recorded(db_session, None, replace(signed, ruling=rejection))
     db_session.flush()
     assert db_session.scalars(select(RecordedDecision)).one() is row
@@ -269,13 +285,13 @@ def test_a_paragraph_that_only_informs_about_a_prepared_case_decides_nothing(
     decisions.record_paragraph(db_session, application.case_id, clauses, text_only=False)
     assert application.state is ApplicationState.READY_FOR_BOARD
     assert db_session.scalars(select(RecordedDecision)).one().round is None
-    board.placed(db_session, world, application)
+    board.place_on_agenda(db_session, world, application)
     assert queries.find_paragraph_awaiting_ruling(db_session, application) is None
 
 
 def test_rule_part_granted_in_part_is_kept_by_line_and_year(db_session, world, application):
     """Rule PART."""
-    board.decided(
+    board.create_decided_application(
         db_session, world, DecisionKind.GRANT_IN_PART, application=application, amounts=board.HALF
     )
     assert application.outcome is ApplicationOutcome.GRANTED_IN_PART
@@ -311,7 +327,7 @@ def test_rule_f4_a_personnummer_in_the_reasons_is_stopped(db_session, world, app
 def test_rule_f3_nothing_is_granted_without_a_purpose(db_session, world):
     """Rule F3."""
     answers = full_answers(purpose={"purposes": []})
-    application = board.ready(db_session, world, answers=answers)
+    application = board.create_ready_application(db_session, world, answers=answers)
     with pytest.raises(DomainError, match=r"grant\.no_purpose"):
         board.propose(db_session, world, application)
     board.propose(db_session, world, application, DecisionKind.REJECT, reasons="Saknar ändamål.")
@@ -320,7 +336,7 @@ def test_rule_f3_nothing_is_granted_without_a_purpose(db_session, world):
 def test_referred_back_it_is_registered_and_the_next_round_begins_empty(
     db_session, world, application
 ):
-    board.decided(
+    board.create_decided_application(
         db_session,
         world,
         DecisionKind.REFER_BACK,
@@ -336,7 +352,7 @@ def test_referred_back_it_is_registered_and_the_next_round_begins_empty(
 def test_tabled_it_is_ready_with_the_same_proposal_and_can_be_decided_next_time(
     db_session, world, application, clock
 ):
-    board.decided(
+    board.create_decided_application(
         db_session,
         world,
         DecisionKind.TABLE,
@@ -349,13 +365,15 @@ def test_tabled_it_is_ready_with_the_same_proposal_and_can_be_decided_next_time(
     assert queries.read_ruling(again).total == 60_000_000
     clock.stop("2017-04-01T12:00")
     meeting = create_meeting(db_session, world, held_on=date(2017, 4, 28))
-    board.opened(db_session, world, board.placed(db_session, world, application, meeting))
-    board.state(db_session, world, application)
-    board.attested(db_session, world, meeting)
+    board.summon_and_open(
+        db_session, world, board.place_on_agenda(db_session, world, application, meeting)
+    )
+    board.enter_ruling(db_session, world, application)
+    board.close_and_attest(db_session, world, meeting)
     assert application.outcome is ApplicationOutcome.GRANTED
 
 
-def test_two_who_write_the_proposal_see_both_texts(db_session, world, application):
+def test_concurrent_proposal_edits_conflict(db_session, world, application):
     board.propose(db_session, world, application)
     with pytest.raises(EditConflict) as conflict:
         proposals.save_proposal(
@@ -365,8 +383,8 @@ def test_two_who_write_the_proposal_see_both_texts(db_session, world, applicatio
             version=0,
             wanted=Ruling(DecisionKind.REJECT, reasons="Medel saknas."),
         )
-    ((_, _, mine, theirs),) = conflict.value.fields
-    assert "avslå" in mine
-    assert "bevilja" in theirs
-    kept = db_session.get(Application, application.id)
-    assert kept.state is ApplicationState.READY_FOR_BOARD
+    ((_, _, own_text, other_text),) = conflict.value.fields
+    assert "avslå" in own_text
+    assert "bevilja" in other_text
+    reloaded = db_session.get(Application, application.id)
+    assert reloaded.state is ApplicationState.READY_FOR_BOARD

@@ -42,16 +42,18 @@ def actor(world):
 
 
 def test_a_draft_has_neither_case_nor_papers(db_session, world):
-    draft = board.ready(db_session, world, state=ApplicationState.DRAFT)
+    draft = board.create_ready_application(db_session, world, state=ApplicationState.DRAFT)
     assert proposals.list_meetings_with_case(db_session, draft) == ()
     assert agenda_services.list_application_papers(db_session, draft) == ()
     with pytest.raises(NotFound):
         application_queries.get_case_id(draft)
 
 
-def test_on_an_agenda_without_a_proposal_it_is_not_written_anew(db_session, world, actor):
+def test_agenda_item_cannot_be_rewritten_without_proposal(db_session, world, actor):
     meeting = create_meeting(db_session, world)
-    application = board.ready(db_session, world, state=ApplicationState.ON_AGENDA)
+    application = board.create_ready_application(
+        db_session, world, state=ApplicationState.ON_AGENDA
+    )
     with pytest.raises(DomainError, match=r"application\.no_proposal"):
         agenda_services.put_on_agenda(
             db_session, actor=actor, application_id=application.id, meeting_id=meeting.id
@@ -61,18 +63,20 @@ def test_on_an_agenda_without_a_proposal_it_is_not_written_anew(db_session, worl
 
 
 def test_tabled_without_a_proposal_the_next_round_has_none(db_session, world, actor):
-    application = board.ready(db_session, world, state=ApplicationState.ON_AGENDA)
+    application = board.create_ready_application(
+        db_session, world, state=ApplicationState.ON_AGENDA
+    )
     decisions.record_paragraph(db_session, application.case_id, ["bordlägga ärendet"])
     register.treatment_changed(db_session, actor, application.case_id)
     assert application.state is ApplicationState.ON_AGENDA  # its § waits to be stated
-    tabling = board.ruling(db_session, application, DecisionKind.TABLE)
+    tabling = board.build_ruling(db_session, application, DecisionKind.TABLE)
     decisions.state_and_confirm(db_session, world, application.case_id, tabling)
     assert application.state is ApplicationState.READY_FOR_BOARD
     assert queries.find_proposal(db_session, application.id) is None
 
 
 def test_the_same_proposal_again_needs_no_version(db_session, world, actor):
-    application = board.ready(db_session, world)
+    application = board.create_ready_application(db_session, world)
     for _ in range(2):
         proposals.save_proposal(
             db_session,
@@ -86,13 +90,13 @@ def test_the_same_proposal_again_needs_no_version(db_session, world, actor):
 
 def test_rule_frame_the_frame_is_written_changed_and_kept(db_session, actor):
     """Rule FRAME."""
-    made = frame.set_frame(db_session, actor=actor, year=2017, ore=100, source="Budget")
+    year_frame = frame.set_frame(db_session, actor=actor, year=2017, ore=100, source="Budget")
     db_session.flush()
     again = frame.set_frame(db_session, actor=actor, year=2017, ore=100, source="Budget")
-    assert again is made
+    assert again is year_frame
     with pytest.raises(EditConflict):
         frame.set_frame(db_session, actor=actor, year=2017, ore=300)
-    frame.set_frame(db_session, actor=actor, year=2017, ore=200, version=made.version_id)
+    frame.set_frame(db_session, actor=actor, year=2017, ore=200, version=year_frame.version_id)
     assert frame_queries.find_frame(db_session, 2017).ore == 200
     for year, ore in ((1900, 1), (2017, None), (2017, -1)):
         with pytest.raises(DomainError):
@@ -101,13 +105,13 @@ def test_rule_frame_the_frame_is_written_changed_and_kept(db_session, actor):
 
 def test_rule_frame_reserved_decided_and_proposed_are_each_counted_once(db_session, world, actor):
     """Rule FRAME."""
-    decided = board.decided(db_session, world)
+    decided = board.create_decided_application(db_session, world)
     assert decided.granted_ore == 60_000_000
-    waiting = board.ready(db_session, world, reserved=True)
-    placed = board.ready(db_session, world, reserved=True)
+    waiting = board.create_ready_application(db_session, world, reserved=True)
+    placed = board.create_ready_application(db_session, world, reserved=True)
     frame.set_frame(db_session, actor=actor, year=2017, ore=100_000_000)
     meeting = create_meeting(db_session, world, held_on=date(2017, 4, 28))
-    board.placed(db_session, world, placed, meeting)
+    board.place_on_agenda(db_session, world, placed, meeting)
     board.propose(db_session, world, waiting)
     ruling = queries.read_ruling(queries.find_proposal(db_session, waiting.id))
     year = frame_queries.load_frame_years(db_session, application=waiting, ruling=ruling)[0]
@@ -120,11 +124,13 @@ def test_the_official_letters_rows_add_up_from_the_frame_to_what_is_left(
     db_session, world, actor, on_agenda
 ):
     frame.set_frame(db_session, actor=actor, year=2017, ore=100_000_000)
-    meeting = board.placed(db_session, world, board.ready(db_session, world, reserved=True))
-    board.ready(db_session, world, reserved=True)
-    application = board.ready(db_session, world, reserved=True)
+    meeting = board.place_on_agenda(
+        db_session, world, board.create_ready_application(db_session, world, reserved=True)
+    )
+    board.create_ready_application(db_session, world, reserved=True)
+    application = board.create_ready_application(db_session, world, reserved=True)
     if on_agenda:
-        board.placed(db_session, world, application, meeting)
+        board.place_on_agenda(db_session, world, application, meeting)
     else:
         board.propose(db_session, world, application)
 
@@ -142,13 +148,13 @@ def test_the_official_letters_rows_add_up_from_the_frame_to_what_is_left(
     }
 
 
-def test_a_decision_is_told_once_also_without_addresses(db_session, world, actor, outbox):
-    application = board.ready(db_session, world)
+def test_decision_letter_is_sent_once_even_without_recipients(db_session, world, actor, outbox):
+    application = board.create_ready_application(db_session, world)
     with pytest.raises(DomainError, match=r"agreement\.nothing_decided"):
         letters.send_letter(db_session, actor=actor, application_id=application.id)
     with pytest.raises(DomainError, match=r"application\.no_proposal"):
         briefs.build_official_letter(db_session, application)
-    board.decided(db_session, world, application=application)
+    board.create_decided_application(db_session, world, application=application)
     before = len(outbox())
     sent = letters.send_letter(db_session, actor=actor, application_id=application.id)
     assert (sent.sent_to, len(outbox())) == ("", before)
@@ -158,7 +164,7 @@ def test_a_decision_is_told_once_also_without_addresses(db_session, world, actor
 
 @pytest.fixture
 def agreement(db_session, world, actor):
-    application = board.decided(db_session, world)
+    application = board.create_decided_application(db_session, world)
     return services.begin_agreement(db_session, actor=actor, application_id=application.id)
 
 
@@ -168,43 +174,41 @@ def test_an_agreement_begins_with_what_adds_up(db_session, agreement):
     assert agreement.owner_signatory == "Gunvor Hellsing, rektor"
 
 
-def test_what_an_agreement_refuses(db_session, world, actor, agreement):
-    own = {"actor": actor, "application_id": agreement.application_id}
+def test_invalid_agreement_operations_are_refused(db_session, world, actor, agreement):
+    kwargs = {"actor": actor, "application_id": agreement.application_id}
     with pytest.raises(DomainError, match=r"agreement\.exists"):
-        services.begin_agreement(db_session, **own)
-    undecided = board.ready(db_session, world)
+        services.begin_agreement(db_session, **kwargs)
+    undecided = board.create_ready_application(db_session, world)
     with pytest.raises(DomainError, match=r"agreement\.not_granted"):
         services.begin_agreement(db_session, actor=actor, application_id=undecided.id)
     with pytest.raises(NotFound):
         services.offer_agreement(db_session, actor=actor, application_id=undecided.id)
     terms, version = read_terms(agreement), agreement.version_id
-    assert services.save_agreement(db_session, version=0, terms=terms, **own) is agreement
+    assert services.save_agreement(db_session, version=0, terms=terms, **kwargs) is agreement
     twice = replace(
         terms, reports=(PlannedReport(date(2018, 1, 1)), PlannedReport(date(2018, 1, 1)))
     )
     secret = replace(terms, terms="Gäller 19811218-9876.")
     for wrong, code in ((twice, "agreement.report_twice"), (secret, "grant.personal_number")):
         with pytest.raises(DomainError) as refusal:
-            services.save_agreement(db_session, version=version, terms=wrong, **own)
+            services.save_agreement(db_session, version=version, terms=wrong, **kwargs)
         assert refusal.value.code == code
     with pytest.raises(EditConflict):
-        services.save_agreement(db_session, version=0, terms=replace(terms, terms="Nytt"), **own)
+        services.save_agreement(db_session, version=0, terms=replace(terms, terms="Nytt"), **kwargs)
     with pytest.raises(DomainError, match=r"agreement\.no_our_signatory"):
-        services.offer_agreement(db_session, **own)
+        services.offer_agreement(db_session, **kwargs)
 
 
-def test_an_offered_agreement_is_not_written_in_and_keeps_its_document(
-    db_session, actor, agreement, clock
-):
-    own = {"actor": actor, "application_id": agreement.application_id}
+def test_offered_agreement_is_read_only_and_keeps_its_document(db_session, actor, agreement, clock):
+    kwargs = {"actor": actor, "application_id": agreement.application_id}
     whole = replace(read_terms(agreement), our_signatory="Maj Lindell")
-    services.save_agreement(db_session, version=agreement.version_id, terms=whole, **own)
-    services.offer_agreement(db_session, **own)
+    services.save_agreement(db_session, version=agreement.version_id, terms=whole, **kwargs)
+    services.offer_agreement(db_session, **kwargs)
     first = agreement.file_version
     with pytest.raises(DomainError, match=r"agreement\.not_draft"):
-        services.save_agreement(db_session, version=agreement.version_id, terms=whole, **own)
-    services.recall_agreement(db_session, **own)
-    services.offer_agreement(db_session, **own)
+        services.save_agreement(db_session, version=agreement.version_id, terms=whole, **kwargs)
+    services.recall_agreement(db_session, **kwargs)
+    services.offer_agreement(db_session, **kwargs)
     assert agreement.file_version.document_id == first.document_id
     assert agreement.file_version.number == 2
     clock.stop("2017-02-28T12:00")
@@ -215,13 +219,13 @@ def test_an_offered_agreement_is_not_written_in_and_keeps_its_document(
         signed_by=SignedBy.ELSEWHERE,
         filename="avtal.pdf",
         content=PDF,
-        **own,
+        **kwargs,
     )
     assert agreement.state is AgreementState.SIGNED
 
 
 def test_a_newer_version_of_a_paper_takes_the_place_of_the_older(db_session, world, actor):
-    application = board.ready(db_session, world)
+    application = board.create_ready_application(db_session, world)
     board.propose(db_session, world, application)
     meeting = create_meeting(db_session, world)
     file = None
@@ -253,7 +257,7 @@ def test_a_grant_once_proposed_as_one_sum_stays_one(db_session, world):
         {"category": "staff", "financier": "association", "amounts": {"2017": 10_000_000}},
         {"category": "premises", "text": "Lokal", "amounts": {"2017": 20_000_000}},
     ]
-    application = board.ready(
+    application = board.create_ready_application(
         db_session,
         world,
         answers=full_answers(budget={"costs": costs, "applied": {"2017": 12_000_000}}),

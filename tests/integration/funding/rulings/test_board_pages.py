@@ -34,7 +34,7 @@ def applicant(db_session) -> Person:
 
 @pytest.fixture
 def application(db_session, world, applicant):
-    return board.ready(db_session, world, applicant=applicant)
+    return board.create_ready_application(db_session, world, applicant=applicant)
 
 
 @pytest.fixture
@@ -44,28 +44,28 @@ def office(new_client, sign_in, world, db_session):
     return browser
 
 
-def _form(**values):
+def _proposal_form(**values):
     return {"kind": "grant", "version": "0", "do": "save", **values}
 
 
 def test_the_clauses_are_shown_before_the_proposal_is_saved(office, db_session, application):
-    address = f"/ansokningar/{application.id}/forslag"
-    page = office.get(address, follow_redirects=True).text
+    url = f"/ansokningar/{application.id}/forslag"
+    page = office.get(url, follow_redirects=True).text
     assert "bevilja Medlefors folkhögskola medfinansiering" in page
-    shown = office.post(
-        address, data=_form(kind="reject", reasons="Insatsen ryms inte i ramen.", do="preview")
+    preview_html = office.post(
+        url, data=_proposal_form(kind="reject", reasons="Insatsen ryms inte i ramen.", do="preview")
     ).text
-    assert "avslå ansökan från Medlefors folkhögskola" in shown
-    assert "Förslaget är inte sparat ännu." in shown
+    assert "avslå ansökan från Medlefors folkhögskola" in preview_html
+    assert "Förslaget är inte sparat ännu." in preview_html
     assert queries.find_proposal(db_session, application.id) is None
-    answer = office.post(address, data=_form())
-    assert answer.headers["Location"].endswith(f"/ansokningar/{application.id}/dagordning")
+    response = office.post(url, data=_proposal_form())
+    assert response.headers["Location"].endswith(f"/ansokningar/{application.id}/dagordning")
     assert queries.find_proposal(db_session, application.id).kind is DecisionKind.GRANT
 
 
 def test_no_frame_is_shown_to_an_association_without_a_budget(office, db_session, application):
     address = f"/ansokningar/{application.id}"
-    office.post(f"{address}/forslag", data=_form())
+    office.post(f"{address}/forslag", data=_proposal_form())
     pages = [address, f"{address}/forslag", f"{address}/dagordning"]
     assert ["Ramen" in office.get(page).words for page in pages] == [True] * 3
 
@@ -74,8 +74,10 @@ def test_no_frame_is_shown_to_an_association_without_a_budget(office, db_session
     assert ["Ramen" in office.get(page).words for page in pages] == [False] * 3
 
 
-def test_after_the_summons_it_is_said_what_the_others_read(office, db_session, world, application):
-    meeting = board.placed(db_session, world, application)
+def test_agenda_page_warns_when_proposal_changes_after_summons(
+    office, db_session, world, application
+):
+    meeting = board.place_on_agenda(db_session, world, application)
     send_summons(db_session, world, meeting)
     db_session.commit()
     earlier = "Dagordningen har det tidigare förslaget, tills du uppdaterar ärendet där."
@@ -85,7 +87,7 @@ def test_after_the_summons_it_is_said_what_the_others_read(office, db_session, w
         f"/ansokningar/{application.id}/{page}" for page in ("forslag", "dagordning")
     )
     version = office.get(proposal).form()["version"]
-    rejected = _form(version=version, kind="reject", reasons="Insatsen ryms inte i ramen.")
+    rejected = _proposal_form(version=version, kind="reject", reasons="Insatsen ryms inte i ramen.")
     office.post(proposal, data=rejected)
     words = office.get(agenda).words
     assert earlier in words
@@ -100,15 +102,15 @@ def test_after_the_summons_it_is_said_what_the_others_read(office, db_session, w
 
 def test_a_lowered_amount_is_not_dropped_by_a_whole_grant(office, application):
     address = f"/ansokningar/{application.id}/forslag"
-    page = office.post(address, data=_form(kind="grant", ore_2017_0="100 000"))
+    page = office.post(address, data=_proposal_form(kind="grant", ore_2017_0="100 000"))
     assert "Du har ändrat ett belopp" in page.words
 
 
-def test_rule_part_the_error_stands_beside_the_cell(office, db_session, application):
+def test_rule_part_error_is_shown_at_cell(office, db_session, application):
     """Rule PART."""
     page = office.post(
         f"/ansokningar/{application.id}/forslag",
-        data=_form(kind="grant_in_part", ore_2017_0="160 000", ore_2018_0="tio"),
+        data=_proposal_form(kind="grant_in_part", ore_2017_0="160 000", ore_2018_0="tio"),
     )
     assert page.status_code == 422
     assert "Skriv högst 150\xa0000\xa0kr." in page.text
@@ -119,7 +121,7 @@ def test_rule_part_the_error_stands_beside_the_cell(office, db_session, applicat
 
 
 @pytest.mark.parametrize(
-    ("values", "said"),
+    ("values", "error"),
     [
         ({"kind": "reject"}, "Skriv skälen till avslaget"),
         ({"kind": "refer_back"}, "Skriv till vem och för vad"),
@@ -129,16 +131,16 @@ def test_rule_part_the_error_stands_beside_the_cell(office, db_session, applicat
         ({"kind": "annat"}, "Välj ett av alternativen"),
     ],
 )
-def test_a_proposal_that_lacks_something_says_what(office, application, values, said):
-    page = office.post(f"/ansokningar/{application.id}/forslag", data=_form(**values))
+def test_a_proposal_that_lacks_something_says_what(office, application, values, error):
+    page = office.post(f"/ansokningar/{application.id}/forslag", data=_proposal_form(**values))
     assert page.status_code == 422
-    assert said in page.text
+    assert error in page.text
 
 
-def test_two_who_write_the_proposal_see_both(office, db_session, world, application):
+def test_concurrent_proposal_edits_show_both_texts(office, db_session, world, application):
     board.propose(db_session, world, application)
     page = office.post(
-        f"/ansokningar/{application.id}/forslag", data=_form(kind="reject", reasons="Nej.")
+        f"/ansokningar/{application.id}/forslag", data=_proposal_form(kind="reject", reasons="Nej.")
     )
     assert page.status_code == 409
     assert "att avslå ansökan" in page.text
@@ -202,37 +204,37 @@ def test_the_agenda_page_says_what_is_missing(office, db_session, world, applica
 def test_item_and_minutes_show_the_application_and_who_may_be_recused(
     office, db_session, world, application
 ):
-    meeting = board.placed(db_session, world, application)
-    row = agenda_queries.find_item_about_case(
+    meeting = board.place_on_agenda(db_session, world, application)
+    item = agenda_queries.find_item_about_case(
         db_session, meeting_id=meeting.id, case_id=application.case_id
     )
-    page = office.get(f"/sammantraden/{meeting.held_on}/dagordning?oppen={row.id}").text
+    page = office.get(f"/sammantraden/{meeting.held_on}/dagordning?oppen={item.id}").text
     assert "Ansökan om medfinansiering" in page
     assert "Vägen vidare, Medlefors folkhögskola" in page
     assert "Bevilja, 600\xa0000\xa0kr" in page
-    board.opened(db_session, world, meeting)
+    board.summon_and_open(db_session, world, meeting)
     place = next(
-        one.place
-        for one in cycle.facts(db_session, meeting).paragraphs
-        if one.case_id == application.case_id
+        paragraph.place
+        for paragraph in cycle.load_minutes_facts(db_session, meeting).paragraphs
+        if paragraph.case_id == application.case_id
     )
-    address = f"/sammantraden/{meeting.held_on}/protokoll/skriv/{place}"
-    editor = office.get(address, follow_redirects=True)
+    url = f"/sammantraden/{meeting.held_on}/protokoll/skriv/{place}"
+    editor = office.get(url, follow_redirects=True)
     assert "Vägen vidare, Medlefors folkhögskola" in editor.words
-    form = editor.form(address)
+    form = editor.form(url)
     assert (form["ruling_verdict"], parse_ore(form["ruling_ore_2017_0"])) == ("adopt", 150_000_00)
 
 
 def test_the_lock_page_names_a_paragraph_until_its_decision_is_stated(
     office, db_session, world, application
 ):
-    meeting = board.placed(db_session, world, application)
+    meeting = board.place_on_agenda(db_session, world, application)
     item = agenda_queries.find_item_about_case(
         db_session, meeting_id=meeting.id, case_id=application.case_id
     )
     item.ruling = None  # as releases 1 and 2 placed it
     item.clauses[0].text = "bevilja ansökan"
-    board.opened(db_session, world, meeting)
+    board.summon_and_open(db_session, world, meeting)
     lock = f"/sammantraden/{meeting.held_on}/las"
     field = office.get(f"/ansokningar/{application.id}/beslut").location
     assert office.get(lock).tree.find(f".//a[@href='{field}']") is not None
@@ -242,7 +244,7 @@ def test_the_lock_page_names_a_paragraph_until_its_decision_is_stated(
     office.post(editor.replace("?oppen=", "/"), data=office.get(editor).form() | stated)
 
     assert editor not in office.get(lock).text
-    assert len(board.clauses_of(db_session, meeting, application.case_id)) == 1
+    assert len(board.get_case_clauses(db_session, meeting, application.case_id)) == 1
 
 
 def test_before_the_board_there_is_nothing_to_decide(office, application):
@@ -251,7 +253,7 @@ def test_before_the_board_there_is_nothing_to_decide(office, application):
 
 
 @pytest.mark.parametrize(
-    ("kind", "values", "said"),
+    ("kind", "values", "expected_text"),
     [
         (DecisionKind.GRANT, {}, "att bevilja er ansökan."),
         (
@@ -263,19 +265,19 @@ def test_before_the_board_there_is_nothing_to_decide(office, application):
         (DecisionKind.REFER_BACK, {"refer_to": "till LSG för komplettering"}, "återremitterat"),
     ],
 )
-def test_rule_a5_the_letter_tells_and_is_registered_and_mailed(
-    office, db_session, world, application, outbox, kind, values, said
+def test_rule_a5_decision_letter_states_outcome_and_is_registered_and_emailed(
+    office, db_session, world, application, outbox, kind, values, expected_text
 ):
     """Rule A5."""
-    board.decided(db_session, world, kind, application=application, **values)
+    board.create_decided_application(db_session, world, kind, application=application, **values)
     before = len(outbox())
-    address = f"/ansokningar/{application.id}/beslutsmeddelande"
-    page = office.get(address, follow_redirects=True).text
-    assert said in page
+    url = f"/ansokningar/{application.id}/beslutsmeddelande"
+    page = office.get(url, follow_redirects=True).text
+    assert expected_text in page
     assert ("Hur man överklagar" in page) == (kind is not DecisionKind.REFER_BACK)
-    office.post(address, data={"version": "1"})  # of another text
+    office.post(url, data={"version": "1"})  # of another text
     assert outbox()[before:] == []
-    office.post(address, data=office.get(address, follow_redirects=True).form(address))
+    office.post(url, data=office.get(url, follow_redirects=True).form(url))
     (mail,) = outbox()[before:]
     assert mail.recipient == "fatima@medlefors.example"
     assert mail.attachments[0]["filename"].startswith("Beslutsmeddelande")
@@ -283,43 +285,43 @@ def test_rule_a5_the_letter_tells_and_is_registered_and_mailed(
         select(Record).where(Record.case_id == application.case_id).order_by(Record.id.desc())
     ).first()
     assert record.content.startswith("Beslutsmeddelande, den 24 februari 2017, §")
-    assert office.get(f"{address}/word").data[:2] == b"PK"
-    assert "Registrerat" in office.get(address, follow_redirects=True).text
-    assert office.post(address).status_code == 422
+    assert office.get(f"{url}/word").data[:2] == b"PK"
+    assert "Registrerat" in office.get(url, follow_redirects=True).text
+    assert office.post(url).status_code == 422
     db_session.refresh(application)
     rejected = kind is DecisionKind.REJECT
     assert (application.state is ApplicationState.CLOSED) == rejected
 
 
-def test_rule_a5_who_is_refused_reads_where_and_until_when_to_appeal(
+def test_rule_a5_rejected_applicant_learns_where_and_when_to_appeal(
     office, db_session, world, application, outbox
 ):
     """Rule A5, rule K20."""
-    board.decided(
+    board.create_decided_application(
         db_session, world, DecisionKind.REJECT, application=application, reasons="Ryms inte."
     )
-    address = f"/ansokningar/{application.id}/beslutsmeddelande"
+    url = f"/ansokningar/{application.id}/beslutsmeddelande"
     until = "Sista dagen att överklaga det här beslutet är den 8 mars 2017."
-    assert "Sista dagen att överklaga" not in office.get(address, follow_redirects=True).words
-    board.announced(db_session, world, application)
-    words = office.get(address, follow_redirects=True).words
+    assert "Sista dagen att överklaga" not in office.get(url, follow_redirects=True).words
+    board.post_decision(db_session, world, application)
+    words = office.get(url, follow_redirects=True).words
     assert until in words
     assert "Ingen e-postserver är inställd" in words
 
     before = len(outbox())
-    office.post(address)
+    office.post(url)
 
     (mail,) = outbox()[before:]
     assert "ha kommit in till förvaltningsrätten inom tre veckor" in mail.body
     assert until in mail.body
-    assert "och skickat till" not in office.get(address, follow_redirects=True).words
+    assert "och skickat till" not in office.get(url, follow_redirects=True).words
 
 
 @pytest.mark.parametrize("reason", ["", "Det är ett beslutsnummer."])
 def test_a_letter_with_what_looks_like_a_personnummer_is_attached_when_somebody_says_why(
     office, db_session, world, application, outbox, reason
 ):
-    board.decided(db_session, world, DecisionKind.GRANT, application=application)
+    board.create_decided_application(db_session, world, DecisionKind.GRANT, application=application)
     application.name = "Stöd enligt 811228-9874"
     address = f"/ansokningar/{application.id}/beslutsmeddelande"
     assert "Meddelandet skickas utan bilaga" in office.get(address, follow_redirects=True).words
@@ -366,13 +368,13 @@ def test_the_workspace_shows_proposal_decision_and_agreement(
     assert (
         "Inget förslag till beslut är skrivet." in office.get(address, follow_redirects=True).text
     )
-    board.decided(db_session, world, application=application)
+    board.create_decided_application(db_session, world, application=application)
     page = office.get(address, follow_redirects=True).text
     assert "Beslutsmeddelandet" in page
     assert "Överenskommelsen" in page
 
 
-def test_somebody_without_a_part_finds_nothing(new_client, sign_in, world, application):
+def test_auditor_cannot_open_office_pages(new_client, sign_in, world, application):
     browser = new_client()
     sign_in(browser, world.auditor)
     for part in ("forslag", "beslut", "dagordning", "beslutsmeddelande", "overenskommelse"):
@@ -385,25 +387,23 @@ def test_somebody_without_a_part_finds_nothing(new_client, sign_in, world, appli
 def test_two_who_lower_different_amounts_never_get_both_cuts(
     office, clock, application, choice, saved
 ):
-    address = f"/ansokningar/{application.id}/forslag"
+    url = f"/ansokningar/{application.id}/forslag"
     amounts = {"kind": "grant_in_part", "ore_2017_0": "150 000", "ore_2018_0": "50 000"}
-    office.post(
-        address, data=office.get(address, follow_redirects=True).form() | amounts | {"do": "save"}
-    )
-    form = office.get(address, follow_redirects=True).form() | {"do": "save"}
+    office.post(url, data=office.get(url, follow_redirects=True).form() | amounts | {"do": "save"})
+    form = office.get(url, follow_redirects=True).form() | {"do": "save"}
     clock.move(minutes=1)
-    office.post(address, data=form | {"ore_2017_0": "100 000"})
+    office.post(url, data=form | {"ore_2017_0": "100 000"})
 
-    conflict = office.post(address, data=form | {"ore_2018_0": "10 000", "conditions": "Rapport."})
+    conflict = office.post(url, data=form | {"ore_2018_0": "10 000", "conditions": "Rapport."})
 
     assert conflict.status_code == 409
-    mine, theirs = (
+    own_text, other_text = (
         side.text.replace("\xa0", " ")
         for side in conflict.tree.findall(".//div[@class='side-text']")[:2]
     )
-    assert ("2017: 150 000" in mine, "2018: 10 000" in mine) == (True, True)
-    assert ("2017: 100 000" in theirs, "2018: 50 000" in theirs) == (True, True)
-    office.post(address, data=form_values(conflict.tree.findall(".//main//form")[choice]))
-    page = office.get(address, follow_redirects=True)
+    assert ("2017: 150 000" in own_text, "2018: 10 000" in own_text) == (True, True)
+    assert ("2017: 100 000" in other_text, "2018: 50 000" in other_text) == (True, True)
+    office.post(url, data=form_values(conflict.tree.findall(".//main//form")[choice]))
+    page = office.get(url, follow_redirects=True)
     assert [parse_ore(page.value(f"ore_{year}_0")) for year in (2017, 2018)] == saved
     assert page.value("conditions") == "Rapport."

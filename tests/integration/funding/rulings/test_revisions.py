@@ -42,11 +42,11 @@ from app.kernel.core import clock as time
 from app.kernel.core.errors import DomainError
 from tests.factories import board, cycle
 from tests.factories.applications import full_answers
-from tests.factories.changes import Story, agreed, plain
-from tests.factories.economy import KR, RENT, STAFF, financed
+from tests.factories.changes import Story, collapse_whitespace, create_agreed_application
+from tests.factories.economy import KR, RENT, STAFF, create_financed_initiative
 from tests.factories.meetings import create_meeting
 from tests.factories.people import actor_for, create_world
-from tests.integration.meetings.minutes.exchange_help import emptied
+from tests.integration.meetings.minutes.exchange_help import reset_database
 
 CAUSE = "Rättelse 1 av § 5"
 REJECTION = Ruling(DecisionKind.REJECT, reasons="Ramen är förbrukad.")
@@ -130,7 +130,7 @@ def offer_agreement(session, world, application):
 
 
 def test_a_lower_amount_reaches_letter_agreement_frame_and_pages(db_session, world, office):
-    application = board.decided(db_session, world)
+    application = board.create_decided_application(db_session, world)
     old_letter = send_letter(db_session, world, application)
     old_agreement = offer_agreement(db_session, world, application)
 
@@ -148,18 +148,21 @@ def test_a_lower_amount_reaches_letter_agreement_frame_and_pages(db_session, wor
     assert old_agreement.state is AgreementState.GIVEN_UP
     assert list_letters_due(db_session) == [application.id]
     letter = send_letter(db_session, world, application).file_version.data
-    assert plain(letter["inledning"]) == (
+    assert collapse_whitespace(letter["inledning"]) == (
         "Styrelsen har beslutat att delvis bevilja er ansökan. Det här ersätter det tidigare "
         "beslutet i ärendet och beslutsmeddelandet den 15 februari 2017. "
         f"Grund för ändringen: {CAUSE}."
     )
-    assert (letter["beslut"], plain(letter["summa"])) == (decision.clauses, "90 000 kr")
+    assert (letter["beslut"], collapse_whitespace(letter["summa"])) == (
+        decision.clauses,
+        "90 000 kr",
+    )
     agreement = offer_agreement(db_session, world, application)
-    assert plain(agreement.file_version.data["beviljat"]) == "90 000 kr"
+    assert collapse_whitespace(agreement.file_version.data["beviljat"]) == "90 000 kr"
     assert agreement.file_version.data["beslutet"].endswith(f" ({CAUSE})")
     assert agreement.terms.startswith("Styrelsens villkor:\n- Rapport i maj\n")
     for address in (f"/ansokningar/{application.id}", "/beviljade-insatser"):
-        words = plain(office.get(address).words)
+        words = collapse_whitespace(office.get(address).words)
         assert CAUSE in words
         assert "90 000 kr" in words
     exported = json.loads(exchange.export_application(db_session, application.case_number))
@@ -168,7 +171,7 @@ def test_a_lower_amount_reaches_letter_agreement_frame_and_pages(db_session, wor
 
 
 def test_another_paragraph_changes_only_the_citation(db_session, world):
-    application = board.decided(db_session, world)
+    application = board.create_decided_application(db_session, world)
     send_letter(db_session, world, application)
     agreement = offer_agreement(db_session, world, application)
     paragraph = record_later_paragraph(db_session, application)
@@ -180,7 +183,7 @@ def test_another_paragraph_changes_only_the_citation(db_session, world):
     assert application.granted_ore == 600_000 * KR
     assert agreement.state is AgreementState.DRAFT
     context = agreements.get_agreement_context(db_session, application, agreement)
-    assert plain(context["beslutet"]) == "§ 12 den 24 mars 2017"
+    assert collapse_whitespace(context["beslutet"]) == "§ 12 den 24 mars 2017"
     opening = letters.get_decision_and_letter(db_session, application)[1]["inledning"]
     assert opening.startswith("Arbetsutskottet har beslutat att bevilja er ansökan.")
     assert [row.body_name for row in open_data.list_public_grants(db_session)] == [
@@ -191,7 +194,9 @@ def test_another_paragraph_changes_only_the_citation(db_session, world):
 
 
 def test_a_closed_rejection_becomes_a_grant_and_is_revoked_again(db_session, world):
-    application = board.decided(db_session, world, DecisionKind.REJECT, reasons="Ramen är slut.")
+    application = board.create_decided_application(
+        db_session, world, DecisionKind.REJECT, reasons="Ramen är slut."
+    )
     send_letter(db_session, world, application)
     assert application.state is ApplicationState.CLOSED
 
@@ -206,7 +211,7 @@ def test_a_closed_rejection_becomes_a_grant_and_is_revoked_again(db_session, wor
 
 
 def test_a_grant_that_was_referred_back_waits_for_the_board_again(db_session, world, office):
-    application = board.decided(db_session, world)
+    application = board.create_decided_application(db_session, world)
 
     revise(db_session, application, REFERRAL, record_later_paragraph(db_session, application))
 
@@ -217,7 +222,7 @@ def test_a_grant_that_was_referred_back_waits_for_the_board_again(db_session, wo
 
 
 def test_a_tabled_grant_keeps_its_proposal_until_it_is_decided(db_session, world):
-    application = board.decided(db_session, world)
+    application = board.create_decided_application(db_session, world)
     tabling = Ruling(DecisionKind.TABLE)
 
     revise(db_session, application, tabling)
@@ -230,7 +235,7 @@ def test_a_tabled_grant_keeps_its_proposal_until_it_is_decided(db_session, world
     assert set(db_session.scalars(select(ApplicationDecision.round))) == {1}
 
     revise(db_session, application, tabling, record_later_paragraph(db_session, application))
-    board.placed(
+    board.place_on_agenda(
         db_session, world, application, create_meeting(db_session, world, held_on=date(2017, 5, 5))
     )
     assert after_decision.list_awaiting_stated_decision(db_session) == []
@@ -242,7 +247,7 @@ class Ledger:
 
     def __init__(self, session, clock):
         self.session, self.world = session, create_world(session)
-        self.initiative, self.owner = financed(session, self.world)
+        self.initiative, self.owner = create_financed_initiative(session, self.world)
         self.application, self.office = self.initiative.application, cycle.office(self.world)
         clock.stop("2017-04-03T12:00")
 
@@ -264,9 +269,13 @@ class Ledger:
     def check(self, kronor):
         owner = actor_for(self.owner)
         giro = payments.load_payee(self.session, self.initiative).giros[0].split()
-        asked = RequestContent({STAFF: kronor * KR}, "Löner", *giro, "Gunvor Hedlund")
+        request_values = RequestContent({STAFF: kronor * KR}, "Löner", *giro, "Gunvor Hedlund")
         row = requesting.save_request(
-            self.session, actor=owner, initiative=self.initiative, version=0, content_entered=asked
+            self.session,
+            actor=owner,
+            initiative=self.initiative,
+            version=0,
+            content_entered=request_values,
         )
         requesting.submit_request(self.session, actor=owner, row=row, version=row.version_id)
         requesting.mark_request_checked(
@@ -378,10 +387,10 @@ def test_revoking_a_signed_grant_claims_what_is_paid(db_session, ledger, new_cli
         f"/ansokningar/{ledger.application.id}",
         f"/insatser/{ledger.initiative.id}",
     )
-    assert CAUSE in plain(office.get(f"{application}/overenskommelse").words)
+    assert CAUSE in collapse_whitespace(office.get(f"{application}/overenskommelse").words)
     for client in (owner, office):
         for address in (application, initiative, f"{initiative}/pengar"):
-            assert CAUSE in plain(client.get(address).words)
+            assert CAUSE in collapse_whitespace(client.get(address).words)
 
     amounts = {STAFF: 40_000 * KR}
     adjusting.record_repayment(
@@ -391,7 +400,7 @@ def test_revoking_a_signed_grant_claims_what_is_paid(db_session, ledger, new_cli
 
 
 def test_a_revised_application_survives_export_and_import(app, db_session, shared_database, clock):
-    *_, application = agreed(db_session)
+    *_, application = create_agreed_application(db_session)
     clock.stop("2017-02-24T12:00")
     kronor = {(2017, 0): 120_000, (2018, 0): 150_000, (2019, 0): 150_000, (2020, 0): 150_000}
     revise(db_session, application, grant_in_part(kronor))
@@ -399,7 +408,7 @@ def test_a_revised_application_survives_export_and_import(app, db_session, share
     db_session.commit()
     exported = exchange.export_application(db_session, number)
 
-    session = emptied(app, db_session, shared_database)
+    session = reset_database(app, db_session, shared_database)
     exchange.import_application(session, actor=None, content=exported)
 
     assert exchange.export_application(session, number) == exported
@@ -409,7 +418,7 @@ def test_a_revised_application_survives_export_and_import(app, db_session, share
 
 
 def test_a_declined_grant_stays_declined_when_its_amount_is_corrected(db_session, world):
-    application = board.decided(db_session, world)
+    application = board.create_decided_application(db_session, world)
     declines.decline_grant(
         db_session, actor=cycle.office(world), application_id=application.id, reason=""
     )
@@ -479,7 +488,7 @@ def test_a_first_grant_is_cut_beneath_an_extension_that_only_adds(
             "applied": {"2021": 50_000 * KR},
         },
     )
-    extension = board.ready(db_session, story.world, answers=answers)
+    extension = board.create_ready_application(db_session, story.world, answers=answers)
     extension.kind, extension.extends_id = ApplicationKind.EXTENSION, story.first.id
     story.decide(extension)
     story.agree(extension)

@@ -20,7 +20,7 @@ class Thing:
     __tablename__ = "thing"
 
 
-def write(session, *sentences):
+def record_entries(session, *sentences):
     for sentence in sentences:
         audit_log.record(
             session, actor=None, action="x", subject=Thing(), sentence=sentence, å=[1, 2]
@@ -28,29 +28,29 @@ def write(session, *sentences):
     session.commit()
 
 
-def sealed(session, *sentences):
-    write(session, *sentences)
+def record_and_seal(session, *sentences):
+    record_entries(session, *sentences)
     audit_chain.seal_new_rows(session)
     session.commit()
 
 
-def findings(session):
+def list_findings(session):
     session.commit()
-    return [(one.place, one.sentence) for one in audit_chain.verify(session).findings]
+    return [(finding.place, finding.sentence) for finding in audit_chain.verify(session).findings]
 
 
 @pytest.fixture
-def entries(db_session, clock):
+def entry_ids(db_session, clock):
     """Six log rows in two seals."""
-    sealed(db_session, "ett", "två", "tre")
+    record_and_seal(db_session, "ett", "två", "tre")
     clock.move(hours=1)
-    sealed(db_session, "fyra", "fem", "sex")
-    found = db_session.scalars(select(AuditEntry.id).order_by(AuditEntry.id)).all()
+    record_and_seal(db_session, "fyra", "fem", "sex")
+    ids = db_session.scalars(select(AuditEntry.id).order_by(AuditEntry.id)).all()
     db_session.commit()
-    return found
+    return ids
 
 
-def test_rule_o4_an_untouched_log_has_no_findings(db_session, entries):
+def test_rule_o4_an_untouched_log_has_no_findings(db_session, entry_ids):
     report = audit_chain.verify(db_session)
 
     assert report.findings == ()
@@ -72,28 +72,28 @@ CHANGES = {
 
 
 @pytest.mark.parametrize("change", CHANGES)
-def test_rule_o4_a_changed_row_of_the_log_is_named(db_session, entries, change):
+def test_rule_o4_a_changed_row_of_the_log_is_named(db_session, entry_ids, change):
     statement, words = CHANGES[change]
-    tampering.execute(db_session, statement, id=entries[1])
+    tampering.execute(db_session, statement, id=entry_ids[1])
 
-    [(place, sentence)] = findings(db_session)
+    [(place, sentence)] = list_findings(db_session)
 
-    assert place == f"audit_entry {entries[1]}"
+    assert place == f"audit_entry {entry_ids[1]}"
     assert words in sentence
 
 
-def test_rule_o4_a_row_put_in_among_the_sealed_is_named(db_session, entries):
-    tampering.execute(db_session, "DELETE FROM audit_entry WHERE id = :id", id=entries[2])
+def test_rule_o4_a_row_put_in_among_the_sealed_is_named(db_session, entry_ids):
+    tampering.execute(db_session, "DELETE FROM audit_entry WHERE id = :id", id=entry_ids[2])
     columns = "at, user_id, actor_name, action, subject_type, subject_id, sentence, details"
     copy = f"INSERT INTO audit_entry (id, {columns}) SELECT 0, {columns} FROM audit_entry"
-    tampering.execute(db_session, f"{copy} WHERE id = :id", id=entries[0])
-    tampering.execute(db_session, "UPDATE audit_entry SET id = :id WHERE id = 0", id=entries[2])
+    tampering.execute(db_session, f"{copy} WHERE id = :id", id=entry_ids[0])
+    tampering.execute(db_session, "UPDATE audit_entry SET id = :id WHERE id = 0", id=entry_ids[2])
 
-    assert [place for place, _ in findings(db_session)] == [f"audit_entry {entries[2]}"]
+    assert [place for place, _ in list_findings(db_session)] == [f"audit_entry {entry_ids[2]}"]
 
 
 def test_rule_o4_a_row_where_there_never_was_one_is_named(db_session, clock):
-    sealed(db_session, "ett", "två")
+    record_and_seal(db_session, "ett", "två")
     first, last = db_session.scalars(select(AuditEntry.id).order_by(AuditEntry.id)).all()
     tampering.execute(db_session, "DELETE FROM audit_seal")
     tampering.execute(db_session, "DELETE FROM audit_entry WHERE id = :id", id=first)
@@ -102,7 +102,7 @@ def test_rule_o4_a_row_where_there_never_was_one_is_named(db_session, clock):
     copy = f"INSERT INTO audit_entry (id, {columns}) SELECT :new, {columns} FROM audit_entry"
     tampering.execute(db_session, f"{copy} WHERE id = :id", new=first, id=last)
 
-    [(place, sentence)] = findings(db_session)
+    [(place, sentence)] = list_findings(db_session)
 
     assert place == f"audit_entry {first}"
     assert "inlagd bland rader" in sentence
@@ -117,16 +117,16 @@ SEALS = {
 
 
 @pytest.mark.parametrize("change", SEALS)
-def test_rule_o4_a_changed_seal_is_named(db_session, entries, change):
+def test_rule_o4_a_changed_seal_is_named(db_session, entry_ids, change):
     ids = db_session.scalars(select(AuditSeal.id).order_by(AuditSeal.id)).all()
     values = {"first": ids[0], "last": ids[-1]}
     used = {name: value for name, value in values.items() if f":{name}" in SEALS[change]}
     tampering.execute(db_session, SEALS[change], **used)
 
-    assert any(place.startswith("audit_seal") for place, _ in findings(db_session))
+    assert any(place.startswith("audit_seal") for place, _ in list_findings(db_session))
 
 
-def test_seals_and_checks_cannot_be_changed_by_plain_sql(db_session, entries):
+def test_seals_and_checks_cannot_be_changed_by_plain_sql(db_session, entry_ids):
     audit_chain.save_report(db_session, audit_chain.verify(db_session))
     db_session.commit()
     for table in (AuditSeal, AuditCheck):
@@ -139,25 +139,25 @@ def test_seals_and_checks_cannot_be_changed_by_plain_sql(db_session, entries):
             db_session.rollback()
 
 
-def test_many_changed_rows_are_named_up_to_a_number(db_session, clock):
-    sealed(db_session, *map(str, range(30)))
+def test_findings_per_table_are_capped(db_session, clock):
+    record_and_seal(db_session, *map(str, range(30)))
     tampering.execute(db_session, "UPDATE audit_entry SET action = 'y'")
 
-    found = findings(db_session)
+    reported = list_findings(db_session)
 
-    assert len(found) == audit_chain.MAX_FINDINGS_PER_TABLE + 1
-    assert found[-1] == ("audit_entry", "Ytterligare 10 rader i tabellen är ändrade.")
+    assert len(reported) == audit_chain.MAX_FINDINGS_PER_TABLE + 1
+    assert reported[-1] == ("audit_entry", "Ytterligare 10 rader i tabellen är ändrade.")
 
 
-def test_a_table_that_is_gone_and_one_that_grew_are_told_apart(db_session, entries):
-    made = db_session.scalars(select(AuditSeal).order_by(AuditSeal.id).limit(1)).one()
-    later = list(made.columns)[:-1]
-    write(db_session, "sju")
+def test_dropped_table_is_reported_but_added_column_is_not(db_session, entry_ids):
+    first_seal = db_session.scalars(select(AuditSeal).order_by(AuditSeal.id).limit(1)).one()
+    older_columns = list(first_seal.columns)[:-1]
+    record_entries(db_session, "sju")
     table, _ = audit_chain.SEALED_TABLES["audit_entry"]
-    rows = list(audit_chain.hash_rows(db_session, table, later, after=entries[-1]))
-    for name, columns in (("audit_entry", later), ("no_such_table", ["id"])):
+    rows = list(audit_chain.hash_rows(db_session, table, older_columns, after=entry_ids[-1]))
+    for name, columns in (("audit_entry", older_columns), ("no_such_table", ["id"])):
         head = audit_chain.get_head(db_session)
-        link = AuditSeal(
+        seal = AuditSeal(
             covers=name,
             columns=columns,
             first_id=rows[0][0],
@@ -167,19 +167,19 @@ def test_a_table_that_is_gone_and_one_that_grew_are_told_apart(db_session, entri
             sealed_at=audit_chain.clock.now(),
             previous_sha256=head.sha256,
         )
-        link.sha256 = audit_chain.hash_seal(link)
-        db_session.add(link)
+        seal.sha256 = audit_chain.hash_seal(seal)
+        db_session.add(seal)
         db_session.flush()
 
-    assert findings(db_session) == [
+    assert list_findings(db_session) == [
         ("no_such_table", "Tabellen har en kontrollsumma men finns inte längre.")
     ]
 
 
 def test_the_worker_seals_every_few_minutes(db_session, clock):
-    write(db_session, "ett")
+    record_entries(db_session, "ett")
     audit_chain.seal_if_due(db_session)
-    write(db_session, "två")
+    record_entries(db_session, "två")
     audit_chain.seal_if_due(db_session)
     assert (audit_chain.count_unsealed(db_session), audit_chain.get_head(db_session).number) == (
         1,
@@ -194,7 +194,7 @@ def test_the_worker_seals_every_few_minutes(db_session, clock):
 
 
 def test_nothing_is_sealed_while_somebody_writes(app, db_session, clock, database_kind):
-    write(db_session, "ett")
+    record_entries(db_session, "ett")
     if database_kind == "sqlite":  # has one writer at a time, so nobody else writes
         assert audit_chain.seal_new_rows(db_session) == 1
         return
@@ -211,52 +211,56 @@ def test_nothing_is_sealed_while_somebody_writes(app, db_session, clock, databas
 
 def test_long_tables_are_sealed_in_parts(db_session, clock, monkeypatch):
     monkeypatch.setattr(audit_chain, "MAX_ROWS_PER_SEAL", 2)
-    sealed(db_session, "ett", "två", "tre")
+    record_and_seal(db_session, "ett", "två", "tre")
 
     counts = db_session.scalars(select(AuditSeal.count).order_by(AuditSeal.id)).all()
 
     assert counts == [2, 1]
-    assert findings(db_session) == []
+    assert list_findings(db_session) == []
 
 
-def test_the_check_of_the_night_is_kept_once(db_session, entries, clock):
+def test_nightly_check_is_stored_once_per_night(db_session, entry_ids, clock):
     clock.stop("2017-03-01T23:00")
     audit_chain.run_nightly_check()
     for moment in ("2017-03-02T01:00", "2017-03-02T02:30", "2017-03-02T03:30"):
         clock.stop(moment)
         audit_chain.run_nightly_check()
 
-    kept = db_session.scalars(select(AuditCheck).order_by(AuditCheck.id)).all()
-    hours = [one.checked_at.astimezone(audit_chain.clock.STOCKHOLM).hour for one in kept]
+    stored_checks = db_session.scalars(select(AuditCheck).order_by(AuditCheck.id)).all()
+    hours = [
+        check.checked_at.astimezone(audit_chain.clock.STOCKHOLM).hour for check in stored_checks
+    ]
     assert hours == [23, 2]
-    assert kept[1].seal_sha256 == audit_chain.get_head(db_session).sha256
-    assert kept[1].findings == []
+    assert stored_checks[1].seal_sha256 == audit_chain.get_head(db_session).sha256
+    assert stored_checks[1].findings == []
 
 
-def test_a_finding_of_the_night_is_kept_with_its_place(db_session, entries, clock):
+def test_nightly_finding_is_stored_with_its_location(db_session, entry_ids, clock):
     tampering.execute(
-        db_session, "UPDATE audit_entry SET action = 'y' WHERE id = :id", id=entries[0]
+        db_session, "UPDATE audit_entry SET action = 'y' WHERE id = :id", id=entry_ids[0]
     )
     audit_chain.run_nightly_check()
 
     [[place, sentence]] = audit_chain.get_last_check(db_session).findings
 
-    assert place == f"audit_entry {entries[0]}"
+    assert place == f"audit_entry {entry_ids[0]}"
     assert sentence.startswith(
         "Raden är ändrad sedan kontrollsumman beräknades 2017-02-15 kl. 12.00"
     )
 
 
 @pytest.fixture
-def subscribed():
+def subscribe_verifier():
     """Subscribe verifiers for the duration of one test."""
     before = list(audit_chain.verifications)
     yield audit_chain.verifications.subscribe
     audit_chain.verifications._subscribers[:] = before
 
 
-def test_what_packages_verify_is_part_of_the_report(db_session, subscribed):
-    subscribed(lambda _session: [Verification("3 underskrifter", (Finding("x 1", "Fel."),))])
+def test_what_packages_verify_is_part_of_the_report(db_session, subscribe_verifier):
+    subscribe_verifier(
+        lambda _session: [Verification("3 underskrifter", (Finding("x 1", "Fel."),))]
+    )
 
     report = audit_chain.verify(db_session)
 
@@ -264,12 +268,12 @@ def test_what_packages_verify_is_part_of_the_report(db_session, subscribed):
     assert report.findings == (Finding("x 1", "Fel."),)
 
 
-def test_what_cannot_even_be_read_is_a_finding(db_session, entries, subscribed):
+def test_what_cannot_even_be_read_is_a_finding(db_session, entry_ids, subscribe_verifier):
     def broken(session):
         session.execute(text("SELECT no_such_column FROM audit_entry"))
         return []
 
-    subscribed(broken)
+    subscribe_verifier(broken)
 
     [finding] = audit_chain.verify(db_session).findings
 
@@ -277,61 +281,65 @@ def test_what_cannot_even_be_read_is_a_finding(db_session, entries, subscribed):
     assert audit_chain.get_head(db_session) is not None
 
 
-def run(app, *arguments):
+def run_audit_command(app, *arguments):
     return app.test_cli_runner().invoke(args=["audit", *arguments])
 
 
-def test_the_command_says_what_it_looked_at_and_shows_the_head(app, db_session, entries):
+def test_the_command_says_what_it_looked_at_and_shows_the_head(app, db_session, entry_ids):
     head = audit_chain.get_head(db_session)
     db_session.commit()
 
-    done = run(app, "verify")
+    verify_run = run_audit_command(app, "verify")
 
-    assert done.exit_code == 0, done.output
-    assert "  6 rader med kontrollsumma i 1 tabell" in done.output
-    assert "Allt är som det lämnades." in done.output
-    assert done.output.strip().endswith(f"Kontrollsumma 2, 2017-02-15 kl. 13.00: {head.sha256}")
-    assert run(app, "head").output.strip() == done.output.strip().splitlines()[-1]
-    assert run(app, "verify", "--head", head.sha256.upper()).exit_code == 0
+    assert verify_run.exit_code == 0, verify_run.output
+    assert "  6 rader med kontrollsumma i 1 tabell" in verify_run.output
+    assert "Allt är som det lämnades." in verify_run.output
+    assert verify_run.output.strip().endswith(
+        f"Kontrollsumma 2, 2017-02-15 kl. 13.00: {head.sha256}"
+    )
+    assert (
+        run_audit_command(app, "head").output.strip() == verify_run.output.strip().splitlines()[-1]
+    )
+    assert run_audit_command(app, "verify", "--head", head.sha256.upper()).exit_code == 0
     on_paper = f"{head.sha256[:32]}\n{head.sha256[32:40]} {head.sha256[40:]}"
-    assert run(app, "verify", "--head", on_paper).exit_code == 0
+    assert run_audit_command(app, "verify", "--head", on_paper).exit_code == 0
 
 
-def test_the_command_fails_with_one_line_a_finding(app, db_session, entries):
-    tampering.execute(db_session, "DELETE FROM audit_entry WHERE id = :id", id=entries[3])
+def test_the_command_fails_with_one_line_a_finding(app, db_session, entry_ids):
+    tampering.execute(db_session, "DELETE FROM audit_entry WHERE id = :id", id=entry_ids[3])
 
-    done = run(app, "verify")
+    verify_run = run_audit_command(app, "verify")
 
-    assert done.exit_code == 1
-    assert f"FEL audit_entry {entries[3]}: Raden är borttagen" in done.output
-    assert "1 fel." in done.output
-    said = json.loads(run(app, "verify", "--json").output)
-    assert said["findings"][0]["place"] == f"audit_entry {entries[3]}"
+    assert verify_run.exit_code == 1
+    assert f"FEL audit_entry {entry_ids[3]}: Raden är borttagen" in verify_run.output
+    assert "1 fel." in verify_run.output
+    report = json.loads(run_audit_command(app, "verify", "--json").output)
+    assert report["findings"][0]["place"] == f"audit_entry {entry_ids[3]}"
 
 
-def test_a_head_kept_elsewhere_shows_that_the_whole_chain_was_made_anew(app, db_session, entries):
-    kept = audit_chain.get_head(db_session).sha256
+def test_externally_saved_head_detects_a_rebuilt_chain(app, db_session, entry_ids):
+    saved_head = audit_chain.get_head(db_session).sha256
     tampering.execute(db_session, "DELETE FROM audit_seal")
     tampering.execute(db_session, "UPDATE audit_entry SET action = 'y'")
     audit_chain.seal_new_rows(db_session)
     db_session.commit()
 
-    assert run(app, "verify").exit_code == 0
-    done = run(app, "verify", "--head", kept)
-    assert done.exit_code == 1
-    assert "har sparats utanför systemet finns inte i kedjan" in done.output
+    assert run_audit_command(app, "verify").exit_code == 0
+    verify_run = run_audit_command(app, "verify", "--head", saved_head)
+    assert verify_run.exit_code == 1
+    assert "har sparats utanför systemet finns inte i kedjan" in verify_run.output
 
 
 def test_the_commands_before_the_first_seal(app, db_session):
     db_session.commit()
-    assert run(app, "head").output.strip() == "Ingen kontrollsumma finns ännu."
-    assert json.loads(run(app, "verify", "--json").output)["head"] is None
-    write(db_session, "ett")
-    assert run(app, "seal").output.strip() == "1 rader har fått kontrollsumma."
+    assert run_audit_command(app, "head").output.strip() == "Ingen kontrollsumma finns ännu."
+    assert json.loads(run_audit_command(app, "verify", "--json").output)["head"] is None
+    record_entries(db_session, "ett")
+    assert run_audit_command(app, "seal").output.strip() == "1 rader har fått kontrollsumma."
 
 
 def test_the_hash_of_a_row_is_the_same_on_both_databases(db_session, clock):
-    write(db_session, "Åsa sa ”ja”")
+    record_entries(db_session, "Åsa sa ”ja”")
     table, columns = audit_chain.SEALED_TABLES["audit_entry"]
 
     [(_, digest)] = audit_chain.hash_rows(

@@ -100,7 +100,7 @@ def test_a_refused_step_writes_nothing(db_session, actor):
     assert db_session.scalars(select(AuditEntry)).all() == []
 
 
-def test_what_the_system_does_carries_its_own_name(db_session):
+def test_system_actions_are_logged_as_klubba(db_session):
     audit_log.record(db_session, actor=None, action="x", subject=Thing(), sentence="påminde", day=3)
     db_session.commit()
 
@@ -114,9 +114,9 @@ def test_events_are_read_newest_first_and_changes_oldest_first(db_session, actor
     audit_log.record(db_session, actor=actor, action="x", subject=Thing(id=8), sentence="annat")
     close(db_session, Thing(), actor)
 
-    found = audit_log.list_entries(db_session, Thing(), limit=3)
+    entries = audit_log.list_entries(db_session, Thing(), limit=3)
 
-    assert [event.sentence for event in found] == ["stängde ärendet", "tre", "två"]
+    assert [event.sentence for event in entries] == ["stängde ärendet", "tre", "två"]
     assert [change.event for change in audit_log.list_state_changes(db_session, Thing())] == [
         "close"
     ]

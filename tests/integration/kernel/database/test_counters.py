@@ -59,7 +59,7 @@ def test_rule_num_numbers_from_elsewhere_are_freed_but_never_those_given_here(db
     assert counters.allocate(db_session, "x") == 9
 
 
-def test_rule_num_papers_brought_in_at_once_leave_no_gap(app):
+def test_rule_num_concurrent_imports_leave_no_gap(app):
     def bring(number: int) -> None:
         with app.app_context(), db.new_session() as session, db.committing(session):
             counters.continue_from(session, "case:2025", number)
@@ -73,12 +73,14 @@ def test_rule_num_papers_brought_in_at_once_leave_no_gap(app):
 
 def test_the_id_of_a_removed_person_is_never_given_again(db_session):
     mistake = people.create_person(db_session, "Ulf Fel")
-    gone = mistake.id
+    deleted_id = mistake.id
     db_session.delete(mistake)
     db_session.flush()
 
-    later = [Person(given_name=name, family_name="Ek", sort_key=name) for name in ("Vera", "Ylva")]
-    db_session.add_all(later)
+    new_people = [
+        Person(given_name=name, family_name="Ek", sort_key=name) for name in ("Vera", "Ylva")
+    ]
+    db_session.add_all(new_people)
     db_session.flush()
 
-    assert sorted(one.id for one in later) == [gone + 1, gone + 2]
+    assert sorted(person.id for person in new_people) == [deleted_id + 1, deleted_id + 2]

@@ -16,7 +16,7 @@ from app.kernel.database.counters import Counter
 from tests.support import people
 
 
-def others_view(app, query):
+def read_from_other_connection(app, query):
     """Return what another connection sees."""
     with app.app_context(), db.new_session(read_only=True) as session:
         return session.scalar(query)
@@ -34,7 +34,7 @@ def test_what_is_not_committed_does_not_leak(app, db_session):
     people.make_person(db_session)
     db_session.flush()
 
-    assert others_view(app, select(Person.id)) is None
+    assert read_from_other_connection(app, select(Person.id)) is None
     db_session.rollback()
     assert db_session.scalar(select(Person.id)) is None
 
@@ -52,9 +52,9 @@ def test_a_savepoint_that_is_rolled_back_takes_its_rows_along(db_session):
 def test_a_block_is_seen_by_others_when_it_is_committed(app, db_session):
     with db.committing(db_session):
         people.make_person(db_session)
-        assert others_view(app, select(Person.id)) is None
+        assert read_from_other_connection(app, select(Person.id)) is None
 
-    assert others_view(app, select(Person.id)) == 1
+    assert read_from_other_connection(app, select(Person.id)) == 1
 
 
 def test_a_failing_block_leaves_nothing(app, db_session):
@@ -64,8 +64,8 @@ def test_a_failing_block_leaves_nothing(app, db_session):
     with db.committing(db_session):
         people.make_body(db_session, "board")
 
-    assert others_view(app, select(Person.id)) is None
-    assert others_view(app, select(Body.id)) == 1
+    assert read_from_other_connection(app, select(Person.id)) is None
+    assert read_from_other_connection(app, select(Body.id)) == 1
 
 
 def test_a_safe_request_never_writes(app):
@@ -81,7 +81,7 @@ def test_a_post_writes(app):
     with app.test_request_context("/x", method="POST"), db.transaction() as session:
         people.make_person(session)
 
-    assert others_view(app, select(Person.id)) == 1
+    assert read_from_other_connection(app, select(Person.id)) == 1
 
 
 def test_a_reading_session_takes_no_write_lock(app):
@@ -94,19 +94,21 @@ def test_a_reading_session_takes_no_write_lock(app):
         writer.rollback()
 
 
-@pytest.mark.parametrize(("read_only", "asked"), [(True, ["one"]), (False, ["one", "two"])])
-def test_an_answer_is_remembered_only_where_nobody_writes(app, read_only, asked):
-    answers, heard = iter(["one", "two"]), []
+@pytest.mark.parametrize(
+    ("read_only", "expected_calls"), [(True, ["one"]), (False, ["one", "two"])]
+)
+def test_memoize_caches_only_in_read_only_sessions(app, read_only, expected_calls):
+    answers, calls = iter(["one", "two"]), []
 
     def ask():
-        heard.append(next(answers))
-        return heard[-1]
+        calls.append(next(answers))
+        return calls[-1]
 
     with app.app_context(), db.new_session(read_only=read_only) as session:
-        told = [db.memoize(session, "x", ask), db.memoize(session, "x", ask)]
+        returned = [db.memoize(session, "x", ask), db.memoize(session, "x", ask)]
 
-    assert heard == asked
-    assert told == [asked[0], asked[-1]]
+    assert calls == expected_calls
+    assert returned == [expected_calls[0], expected_calls[-1]]
 
 
 def test_two_writers_wait_for_each_other(app):

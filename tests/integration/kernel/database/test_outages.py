@@ -17,7 +17,7 @@ from app.kernel.database import db, outages
 from app.kernel.database.storage import get_storage
 from app.kernel.http.authz import PUBLIC, SIGNED_IN, requires
 from app.kernel.jobs import worker
-from tests.conftest import browser_of
+from tests.conftest import create_client
 from tests.support import people, postgres
 from tests.support.database import create_postgresql, drop_postgresql
 
@@ -25,7 +25,7 @@ UPGRADE = "uppgradering"
 
 
 @pytest.fixture
-def small(make_app):
+def app_with_test_views(make_app):
     """An application with a page that saves a file, and one that asks the database anything."""
     app = make_app()
     with app.app_context():
@@ -47,11 +47,11 @@ def small(make_app):
     return app
 
 
-def refuse_with(monkeypatch, number):
+def fail_disk_writes(monkeypatch, error_number):
     """Make ``os.fsync`` fail with this errno."""
 
     def refuse(_handle):
-        raise OSError(number, os.strerror(number))
+        raise OSError(error_number, os.strerror(error_number))
 
     monkeypatch.setattr(os, "fsync", refuse)
 
@@ -64,19 +64,19 @@ def refuse_with(monkeypatch, number):
         (errno.EACCES, "kan inte spara på sin disk", "Programmet får inte läsa eller skriva där."),
     ],
 )
-def test_a_disk_that_refuses_is_told_to_each_as_they_need_it(
-    small, monkeypatch, number, everybody, office
+def test_disk_error_details_are_shown_only_to_the_office(
+    app_with_test_views, monkeypatch, number, everybody, office
 ):
-    with small.app_context():
+    with app_with_test_views.app_context():
         pages = {}
         for role in (Role.DIRECTOR, Role.REGULAR):
-            browser = browser_of(small, db.session())
+            browser = create_client(app_with_test_views, db.session())
             people.sign_in(db.session(), browser, role)
             with monkeypatch.context() as patch:
-                refuse_with(patch, number)
-                answer = browser.post("/behall", headers={"Accept": "text/html"})
-            assert answer.status_code == 503
-            pages[role] = answer.text
+                fail_disk_writes(patch, number)
+                response = browser.post("/behall", headers={"Accept": "text/html"})
+            assert response.status_code == 503
+            pages[role] = response.text
 
     for page in pages.values():
         assert everybody in page
@@ -87,36 +87,36 @@ def test_a_disk_that_refuses_is_told_to_each_as_they_need_it(
     assert "Hör av dig till förbundets kansli" in pages[Role.REGULAR]
 
 
-def test_tables_of_another_version_are_not_called_a_closed_service_for_minutes(small):
-    answer = small.test_client().get("/fraga/SELECT * FROM finns_inte")
+def test_missing_table_advises_db_upgrade(app_with_test_views):
+    response = app_with_test_views.test_client().get("/fraga/SELECT * FROM finns_inte")
 
-    assert answer.status_code == 503
-    assert "db upgrade" in answer.text
+    assert response.status_code == 503
+    assert "db upgrade" in response.text
 
 
-def test_a_program_that_asks_wrongly_is_our_own_fault(small):
-    assert small.test_client().get("/fraga/SELEKTERA").status_code == 500
+def test_invalid_sql_gives_500(app_with_test_views):
+    assert app_with_test_views.test_client().get("/fraga/SELEKTERA").status_code == 500
 
 
 @pytest.fixture
-def unserved(make_app):
+def app_without_database(make_app):
     """Yield an app whose database port has no listener."""
-    with socket.socket() as held:
-        held.bind(("127.0.0.1", 0))  # ours, and nobody listens
-        port = held.getsockname()[1]
+    with socket.socket() as reserved_socket:
+        reserved_socket.bind(("127.0.0.1", 0))  # ours, and nobody listens
+        port = reserved_socket.getsockname()[1]
         yield make_app(database_url=f"postgresql+psycopg://klubba@127.0.0.1:{port}/klubba")
 
 
-def test_a_database_that_nobody_serves_says_so(unserved):
-    answer = unserved.test_client().get("/")
+def test_unreachable_database_gives_503_with_advice(app_without_database):
+    response = app_without_database.test_client().get("/")
 
-    assert answer.status_code == 503
-    assert "databasservern är igång" in answer.text
+    assert response.status_code == 503
+    assert "databasservern är igång" in response.text
 
 
-def test_the_worker_says_once_in_a_line_what_every_round_meets(unserved, caplog):
-    settings = unserved.extensions["settings"]
-    with unserved.app_context():
+def test_worker_logs_a_repeated_outage_once_on_one_line(app_without_database, caplog):
+    settings = app_without_database.extensions["settings"]
+    with app_without_database.app_context():
         for _round in range(2):
             worker.run_round(settings, worker.create_mailer(settings))
 
@@ -127,12 +127,12 @@ def test_the_worker_says_once_in_a_line_what_every_round_meets(unserved, caplog)
 
 
 @pytest.mark.postgres
-def test_a_server_that_lets_nobody_in_is_not_called_silent(make_app):
+def test_denied_connection_is_not_reported_as_unreachable(make_app):
     """PostgreSQL gives no error code while connecting, only a message."""
-    answer = make_app(database_url=postgres.url("finns_inte")).test_client().get("/")
+    response = make_app(database_url=postgres.url("finns_inte")).test_client().get("/")
 
-    assert answer.status_code == 503
-    assert "Rätta användare, lösenord och databasens namn" in answer.text
+    assert response.status_code == 503
+    assert "Rätta användare, lösenord och databasens namn" in response.text
 
 
 def test_a_database_that_another_program_holds_is_busy(make_app, tmp_path, monkeypatch):
@@ -147,8 +147,8 @@ def test_a_database_that_another_program_holds_is_busy(make_app, tmp_path, monke
     assert "Databasen är låst." in answer.text
 
 
-def test_what_people_wrote_does_not_follow_a_fault_into_the_log(small, caplog):
-    small.test_client().get("/fraga/SELECT 'ett brev' FROM finns_inte")
+def test_what_people_wrote_does_not_follow_a_fault_into_the_log(app_with_test_views, caplog):
+    app_with_test_views.test_client().get("/fraga/SELECT 'ett brev' FROM finns_inte")
 
     assert "Databasen saknar något" in caplog.text
     assert not any(isinstance(r.exc_info, SQLAlchemyError) for r in caplog.records)
@@ -157,7 +157,7 @@ def test_what_people_wrote_does_not_follow_a_fault_into_the_log(small, caplog):
 
 @pytest.mark.postgres
 @pytest.mark.parametrize("encoding", ["SQL_ASCII", "LATIN1"])
-def test_a_database_that_lacks_signs_of_swedish_text_is_refused_at_once(encoding):
+def test_database_with_unsuitable_encoding_is_refused_on_connect(encoding):
     name = f"klubba_{encoding}_{os.environ.get('PYTEST_XDIST_WORKER', 'main')}".lower()
     engine = db.make_engine(
         create_postgresql(name, f"ENCODING '{encoding}' LOCALE 'C' TEMPLATE template0")
@@ -167,6 +167,6 @@ def test_a_database_that_lacks_signs_of_swedish_text_is_refused_at_once(encoding
     engine.dispose()
     drop_postgresql(name)
 
-    said = outages.explain_error(refused.value, None)
-    assert said.startswith("Databasens teckenkodning saknar tecken som svensk text behöver.")
-    assert f"server_encoding={encoding}" in said
+    explanation = outages.explain_error(refused.value, None)
+    assert explanation.startswith("Databasens teckenkodning saknar tecken som svensk text behöver.")
+    assert f"server_encoding={encoding}" in explanation

@@ -49,7 +49,7 @@ def test_one_connection_has_the_limits_of_whatever_borrows_it(make_site):
 
 
 @pytest.mark.postgres
-def test_a_limit_that_the_operator_has_set_stands(make_site):
+def test_operator_limit_overrides_the_default(make_site):
     app = make_site(show_limits, "?options=-c%20lock_timeout%3D25s&connect_timeout=3")
 
     assert app.test_client().get("/halsa").json == ["25s", "1min", "5min"]

@@ -16,25 +16,29 @@ from app.kernel.health import checks, conditions
 from app.kernel.health.conditions import CheckResult, HealthState
 from app.kernel.ops import schema
 from tests.support import postgres
-from tests.support.health import ask_only
-from tests.support.rights import closed
+from tests.support.health import use_only_health_checks
+from tests.support.rights import made_unreadable
 
 
 @pytest.fixture
-def only(monkeypatch):
+def limit_checks(monkeypatch):
     """Return a function that limits the health checks to the given ones."""
-    return partial(ask_only, monkeypatch)
+    return partial(use_only_health_checks, monkeypatch)
 
 
-def checked(app, *arguments):
+def run_check_command(app, *arguments):
     return app.test_cli_runner().invoke(args=["check", *arguments])
 
 
-def test_one_part_that_stands_still_makes_the_command_fail(app, only):
-    only(lambda: [CheckResult("Disk", HealthState.WARNING, "Lite plats.", "Ta bort något.")])
-    warned = checked(app)
-    only(lambda: [CheckResult("Disk", HealthState.STOPPED, "Ingen plats.", "Ta bort något.")])
-    stopped = checked(app, "--json")
+def test_one_stopped_component_fails_the_command(app, limit_checks):
+    limit_checks(
+        lambda: [CheckResult("Disk", HealthState.WARNING, "Lite plats.", "Ta bort något.")]
+    )
+    warned = run_check_command(app)
+    limit_checks(
+        lambda: [CheckResult("Disk", HealthState.STOPPED, "Ingen plats.", "Ta bort något.")]
+    )
+    stopped = run_check_command(app, "--json")
 
     assert warned.exit_code == 0
     assert warned.output == "VARNING  Disk: Lite plats.\n         → Ta bort något.\n"
@@ -52,7 +56,7 @@ def test_one_part_that_stands_still_makes_the_command_fail(app, only):
     }
 
 
-def test_a_part_that_hangs_or_breaks_hides_no_other(db_session, only):
+def test_a_part_that_hangs_or_breaks_hides_no_other(db_session, limit_checks):
     never = threading.Event()
 
     @conditions.component("Nät")
@@ -64,22 +68,22 @@ def test_a_part_that_hangs_or_breaks_hides_no_other(db_session, only):
     def breaks():
         raise RuntimeError("trasig")
 
-    only(hangs, breaks, lambda: [CheckResult("Disk", HealthState.OK, "Plats finns.")])
-    found = conditions.run_checks(timeout=0.5)
+    limit_checks(hangs, breaks, lambda: [CheckResult("Disk", HealthState.OK, "Plats finns.")])
+    check_results = conditions.run_checks(timeout=0.5)
     never.set()
 
-    assert [(one.part, one.state) for one in found] == [
+    assert [(check.part, check.state) for check in check_results] == [
         ("Nät", HealthState.STOPPED),
         ("Pryl", HealthState.WARNING),
         ("Disk", HealthState.OK),
     ]
-    assert "trasig" in found[1].sentence
+    assert "trasig" in check_results[1].sentence
 
 
 @pytest.fixture
-def here(only):
+def local_checks_only(limit_checks):
     """Run only the checks that contact no other machine."""
-    only(
+    limit_checks(
         checks.check_database,
         checks.check_files,
         checks.check_disk,
@@ -89,27 +93,29 @@ def here(only):
 
 
 @pytest.mark.libreoffice  # a new application checks for it too
-def test_without_a_database_the_other_parts_are_told_and_nothing_is_made(make_app, here, tmp_path):
+def test_missing_database_is_not_created_and_other_checks_still_run(
+    make_app, local_checks_only, tmp_path
+):
     file = tmp_path / "borta.sqlite3"
-    answer = checked(make_app(database_url=f"sqlite:///{file}"))
+    check_run = run_check_command(make_app(database_url=f"sqlite:///{file}"))
 
-    assert answer.exit_code == 1
-    assert f"STOPP    Databas: Filen {file} finns inte." in answer.output
-    assert answer.output.count("STOPP") == 1
+    assert check_run.exit_code == 1
+    assert f"STOPP    Databas: Filen {file} finns inte." in check_run.output
+    assert check_run.output.count("STOPP") == 1
     for other in ("Filer", "Databasens schema"):
-        assert f"{other}: Kan kontrolleras först när databasen svarar" in answer.output
-    assert "Disk:" in answer.output
+        assert f"{other}: Kan kontrolleras först när databasen svarar" in check_run.output
+    assert "Disk:" in check_run.output
     assert not file.exists()
 
 
 @pytest.mark.slow
 @pytest.mark.libreoffice  # a new application checks for it too
-def test_an_installation_is_right_once_it_is_migrated(make_app, here, tmp_path):
+def test_an_installation_is_right_once_it_is_migrated(make_app, local_checks_only, tmp_path):
     app = make_app(database_url=f"sqlite:///{tmp_path / 'ny.sqlite3'}")
     (tmp_path / "ny.sqlite3").touch()
-    before = checked(app)
+    before = run_check_command(app)
     app.test_cli_runner().invoke(args=["db", "upgrade"])
-    after = checked(app)
+    after = run_check_command(app)
 
     assert "Databasen är tom." in before.output
     assert "db upgrade" in before.output
@@ -119,25 +125,25 @@ def test_an_installation_is_right_once_it_is_migrated(make_app, here, tmp_path):
 
 
 @pytest.mark.postgres
-def test_a_database_that_answers_no_is_not_called_silent(make_app, here):
-    answer = checked(make_app(database_url=postgres.url("finns_inte")))
+def test_denied_connection_is_not_reported_as_unreachable(make_app, local_checks_only):
+    check_run = run_check_command(make_app(database_url=postgres.url("finns_inte")))
 
-    assert "STOPP    Databas: Databasen släpper inte in Klubba. (" in answer.output
-    assert "Rätta användare, lösenord och databasens namn i DATABASE_URL" in answer.output
+    assert "STOPP    Databas: Databasen släpper inte in Klubba. (" in check_run.output
+    assert "Rätta användare, lösenord och databasens namn i DATABASE_URL" in check_run.output
 
 
-def test_files_of_another_user_are_told_as_closed_and_not_as_lost(app, here):
+def test_unreadable_files_are_not_reported_as_missing(app, local_checks_only):
     folder = app.extensions["settings"].storage_dir
     folder.mkdir(exist_ok=True)
-    with app.app_context(), closed(folder):
-        (found,) = checks.check_files()
+    with app.app_context(), made_unreadable(folder):
+        (check,) = checks.check_files()
 
-    assert found.state is HealthState.STOPPED
-    assert found.sentence == f"Programmet får inte läsa i {folder}."
+    assert check.state is HealthState.STOPPED
+    assert check.sentence == f"Programmet får inte läsa i {folder}."
 
 
-def test_files_that_rows_name_and_nobody_finds_are_named(app, db_session, here):
-    made = files.store(
+def test_missing_files_are_listed_by_name(app, db_session, local_checks_only):
+    version = files.store(
         db_session,
         actor=None,
         kind="bilaga",
@@ -147,16 +153,16 @@ def test_files_that_rows_name_and_nobody_finds_are_named(app, db_session, here):
         content=b"Budget",
     )
     db_session.commit()
-    assert "Alla 1 filer finns" in checked(app).output
-    path_for(settings().storage_dir, made.sha256).unlink()
+    assert "Alla 1 filer finns" in run_check_command(app).output
+    path_for(settings().storage_dir, version.sha256).unlink()
 
-    assert "1 av 1 filer saknas" in (told := checked(app).output)
-    assert "budget.txt" in told
+    assert "1 av 1 filer saknas" in (output := run_check_command(app).output)
+    assert "budget.txt" in output
 
 
-def test_a_folder_where_nobody_may_write_stops_what_is_saved(make_app, here):
+def test_a_folder_where_nobody_may_write_stops_what_is_saved(make_app, local_checks_only):
     """Not even the machine's own administrator writes among the kernel's own files."""
-    answer = checked(make_app(storage_dir=Path("/sys/kernel")))
+    answer = run_check_command(make_app(storage_dir=Path("/sys/kernel")))
 
     assert answer.exit_code == 1
     assert "STOPP    Disk: Det går inte att spara i /sys/kernel. " in answer.output

@@ -17,7 +17,7 @@ from flask import Flask
 from app.documents.pdf import libreoffice as pdf
 from app.kernel.health import checks
 from app.kernel.health.conditions import HealthState
-from tests.conftest import environment, settings_for
+from tests.conftest import build_settings, environment
 
 BEHIND = {"Link": '<http://127.0.0.1/halsa>; rel="self"'}  # what reached the program
 OK = {"/halsa": (200, b"ok\n", BEHIND)}
@@ -27,17 +27,17 @@ OK = {"/halsa": (200, b"ok\n", BEHIND)}
 def ask(tmp_path):
     """Return a function that runs one check with the given settings."""
 
-    def asked(part, **values):
+    def run(check, **values):
         app = Flask("klubba")
-        app.extensions["settings"] = settings_for("sqlite://", tmp_path, **values)
+        app.extensions["settings"] = build_settings("sqlite://", tmp_path, **values)
         with app.app_context():
-            return list(part())
+            return list(check())
 
-    return asked
+    return run
 
 
 @contextmanager
-def answering(pages, tls=None):
+def serve_pages(pages, tls=None):
     """Run a web server of the test's own that gives these pages; yields its port."""
 
     class Handler(http.server.BaseHTTPRequestHandler):
@@ -68,9 +68,9 @@ def answering(pages, tls=None):
 @pytest.fixture
 def silent_port():
     """A port of ours that nobody listens on."""
-    with socket.socket() as held:
-        held.bind(("127.0.0.1", 0))
-        yield held.getsockname()[1]
+    with socket.socket() as reserved_socket:
+        reserved_socket.bind(("127.0.0.1", 0))
+        yield reserved_socket.getsockname()[1]
 
 
 @pytest.mark.parametrize(
@@ -89,40 +89,40 @@ def silent_port():
     ],
 )
 def test_the_public_address_is_asked_as_a_visitor_would(ask, answer, state, words):
-    with answering({"/halsa": answer}) as port:
+    with serve_pages({"/halsa": answer}) as port:
         (line,) = ask(checks.check_public_url, base_url=f"http://127.0.0.1:{port}/")
 
     assert line.state is state
     assert words in line.sentence
 
 
-def test_an_address_that_nobody_has_set_is_not_asked(ask):
-    (here,) = ask(checks.check_public_url)
+def test_unconfigured_public_url_is_not_requested(ask):
+    (check,) = ask(checks.check_public_url)
 
-    assert here.state is HealthState.WARNING
+    assert check.state is HealthState.WARNING
     assert ask(checks.check_public_url, production=True) == []  # told among the settings
 
 
-def test_an_address_that_cannot_be_asked_from_here_is_not_called_broken(ask, silent_port):
+def test_unreachable_public_url_is_only_a_warning(ask, silent_port):
     (line,) = ask(checks.check_public_url, base_url=f"http://127.0.0.1:{silent_port}")
 
     assert line.state is HealthState.WARNING
     assert line.sentence.startswith("Kunde inte fråga.")
 
 
-def test_certificate_and_proxy_are_told_as_visitors_meet_them(ask, tmp_path):
+def test_certificate_and_proxy_problems_are_reported(ask, tmp_path):
     authority = trustme.CA()
     authority.cert_pem.write_to_path(str(tmp_path / "ca.pem"))
     lines = {}
     ended = datetime.now(UTC) - timedelta(days=2)
-    for name, made in {
+    for name, certificate in {
         "right": authority.issue_cert("127.0.0.1"),
         "other": authority.issue_cert("annan.example"),
         "ended": authority.issue_cert("127.0.0.1", not_after=ended),
     }.items():
         context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
-        made.configure_cert(context)
-        with answering(OK, context) as port, environment(SSL_CERT_FILE=str(tmp_path / "ca.pem")):
+        certificate.configure_cert(context)
+        with serve_pages(OK, context) as port, environment(SSL_CERT_FILE=str(tmp_path / "ca.pem")):
             lines[name] = ask(checks.check_public_url, base_url=f"https://127.0.0.1:{port}")
 
     assert [line.part for line in lines["right"]] == ["Adress", "Proxy"]
@@ -135,7 +135,7 @@ def test_certificate_and_proxy_are_told_as_visitors_meet_them(ask, tmp_path):
 
 def test_a_clock_that_goes_wrong_is_seen_by_the_answer(ask):
     ahead = format_datetime(datetime.now(UTC) + timedelta(hours=14), usegmt=True)
-    with answering({"/halsa": (200, b"ok\n", {"Date": ahead})}) as port:
+    with serve_pages({"/halsa": (200, b"ok\n", {"Date": ahead})}) as port:
         _, line = ask(checks.check_public_url, base_url=f"http://127.0.0.1:{port}")
 
     assert line.part == "Klocka"
@@ -175,7 +175,7 @@ def test_the_packages_of_libreoffice_that_are_missing_are_named(
     assert packages in line.advice
 
 
-def test_the_letters_of_the_word_templates_are_looked_for(ask, tmp_path):
+def test_missing_template_fonts_give_a_warning(ask, tmp_path):
     (tmp_path / "fonts.conf").write_text("<fontconfig/>")  # as on a machine without any
     with environment(FONTCONFIG_FILE=str(tmp_path / "fonts.conf")):
         (line,) = ask(pdf.check_fonts)

@@ -23,24 +23,27 @@ def test_a_signed_in_person_also_gets_the_health_page(client, sign_in):
     assert client.get("/halsa").status_code == 200
 
 
-def ask_both(client):
+def get_plain_and_strict_health(client):
     """Return status, first line and number of problems, of the plain and the strict page."""
     responses = [client.get(path) for path in ("/halsa", "/halsa?strikt")]
-    return [(r.status_code, r.text.split()[0], r.text.count("\n") - 1) for r in responses]
+    return [
+        (response.status_code, response.text.split()[0], response.text.count("\n") - 1)
+        for response in responses
+    ]
 
 
 def test_a_silent_worker_fails_the_strict_check(client, db_session, clock):
     heartbeat.record_worker_alive(db_session)
-    assert ask_both(client) == [(200, "ok", 0), (200, "ok", 0)]
+    assert get_plain_and_strict_health(client) == [(200, "ok", 0), (200, "ok", 0)]
 
     clock.move(minutes=6)
-    assert ask_both(client) == [(200, "ok", 1), (503, "fel", 1)]
+    assert get_plain_and_strict_health(client) == [(200, "ok", 1), (503, "fel", 1)]
 
 
 def test_a_full_disk_fails_the_strict_check(client, monkeypatch):
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: SimpleNamespace(free=4096))
 
-    assert ask_both(client) == [(200, "ok", 1), (503, "fel", 1)]
+    assert get_plain_and_strict_health(client) == [(200, "ok", 1), (503, "fel", 1)]
     assert "/" not in client.get("/halsa?strikt").text  # no path for strangers
 
 
@@ -49,6 +52,6 @@ def test_a_held_lock_fails_the_strict_check(app, client, monkeypatch):
     with app.extensions["engine"].begin() as holder:  # on SQLite, this takes the write lock
         if holder.dialect.name == "postgresql":
             holder.execute(text("LOCK TABLE audit_entry IN SHARE MODE"))
-        assert ask_both(client) == [(200, "ok", 0), (503, "fel", 1)]
+        assert get_plain_and_strict_health(client) == [(200, "ok", 0), (503, "fel", 1)]
 
     assert client.get("/halsa?strikt").status_code == 200

@@ -14,7 +14,7 @@ from app.kernel.core.actor import Role, has_role, permission
 from app.kernel.database import db
 from app.kernel.http import authz
 from app.kernel.http.authz import PUBLIC, SIGNED_IN, authorize, require_actor, requires
-from tests.conftest import browser_of
+from tests.conftest import create_client
 from tests.support import people
 
 CHAIR_ONLY = permission("chair_only", has_role(Role.CHAIR))
@@ -26,7 +26,7 @@ def plain(text: str) -> Response:
 
 
 @pytest.fixture
-def small(make_app) -> Flask:
+def app_with_test_views(make_app) -> Flask:
     """The application with a few views of the test's own."""
     app = make_app()
     app.add_url_rule("/bar", "bar", lambda: plain("naken vy"))
@@ -49,15 +49,15 @@ def small(make_app) -> Flask:
 
 
 @pytest.fixture
-def session(small):
-    with small.app_context():
+def session(app_with_test_views):
+    with app_with_test_views.app_context():
         people.make_association(db.session())
         yield db.session()
 
 
 @pytest.fixture
-def browser(small, session):
-    return browser_of(small, session)
+def browser(app_with_test_views, session):
+    return create_client(app_with_test_views, session)
 
 
 def test_a_view_without_a_permission_is_refused_even_for_the_director(browser, session):
@@ -66,12 +66,12 @@ def test_a_view_without_a_permission_is_refused_even_for_the_director(browser, s
     assert browser.get("/bar").status_code == 403
 
 
-@pytest.mark.parametrize("ask", ["get", "head"])
-def test_whoever_is_not_signed_in_is_sent_to_the_login_and_back(browser, ask):
-    answer = getattr(browser, ask)("/sluten?a=1")
+@pytest.mark.parametrize("method", ["get", "head"])
+def test_anonymous_visitor_is_redirected_to_login_with_next(browser, method):
+    response = getattr(browser, method)("/sluten?a=1")
 
-    assert answer.status_code == 303
-    assert answer.location == "/logga-in?next=/sluten?a%3D1"
+    assert response.status_code == 303
+    assert response.location == "/logga-in?next=/sluten?a%3D1"
 
 
 def test_the_wrong_role_is_refused_and_the_right_one_let_in(browser, session):
@@ -99,7 +99,7 @@ def test_an_object_is_checked_by_itself(browser, session):
     assert browser.get("/egen/Siv").status_code == 403
 
 
-def test_acting_without_a_login_is_never_a_person(browser):
+def test_require_actor_without_login_gives_401(browser):
     assert browser.get("/oppen").status_code == 401
 
 
@@ -127,10 +127,10 @@ def test_a_lapsed_login_in_the_middle_of_writing_loses_nothing(browser, session)
     assert form["again-target"] == "/skriv"
 
 
-def test_a_lapsed_autosave_is_told_so_in_json(browser):
-    answer = browser.post("/skriv", data={"text": "x"}, headers={"Accept": "application/json"})
+def test_autosave_with_expired_login_gets_json_401(browser):
+    response = browser.post("/skriv", data={"text": "x"}, headers={"Accept": "application/json"})
 
-    assert (answer.status_code, answer.json) == (401, {"error": 401})
+    assert (response.status_code, response.json) == (401, {"error": 401})
 
 
 def test_a_lapsed_login_with_a_file_says_that_the_file_must_be_chosen_again(browser):
@@ -141,6 +141,6 @@ def test_a_lapsed_login_with_a_file_says_that_the_file_must_be_chosen_again(brow
     assert "välja dem på nytt" in answer.words
 
 
-def test_the_token_does_not_lapse_while_somebody_writes(small):
-    assert small.config["WTF_CSRF_TIME_LIMIT"] is None
-    assert authz.csrf is small.extensions["csrf"]
+def test_the_token_does_not_lapse_while_somebody_writes(app_with_test_views):
+    assert app_with_test_views.config["WTF_CSRF_TIME_LIMIT"] is None
+    assert authz.csrf is app_with_test_views.extensions["csrf"]

@@ -8,19 +8,17 @@ from app.kernel.http.authz import PUBLIC, requires
 
 
 @pytest.mark.parametrize("signed_in", [False, True])
-def test_a_database_that_is_gone_is_told_to_those_who_are_signed_in_too(
-    make_app, tmp_path, signed_in
-):
+def test_missing_database_gives_503_whether_signed_in_or_not(make_app, tmp_path, signed_in):
     app = make_app(database_url=f"sqlite:///{tmp_path / 'empty.db'}")
     client = app.test_client()
     if signed_in:
         with client.session_transaction() as session:
             session["_user_id"] = "en inloggning som inte kan slås upp"
 
-    answer = client.get("/")
+    response = client.get("/")
 
-    assert answer.status_code == 503
-    assert "Tjänsten är tillfälligt stängd" in answer.text
+    assert response.status_code == 503
+    assert "Tjänsten är tillfälligt stängd" in response.text
 
 
 def test_an_unexpected_error_says_what_to_do(make_app):

@@ -12,7 +12,7 @@ from app.kernel.core.actor import Role
 from app.kernel.database import db
 from app.kernel.http import gunicorn_log, logs
 from app.kernel.http.authz import PUBLIC, requires
-from tests.conftest import browser_of
+from tests.conftest import create_client
 from tests.support import people
 
 pytestmark = pytest.mark.sqlite_only
@@ -30,7 +30,7 @@ def test_the_error_page_the_header_and_the_log_share_an_id(make_app, caplog, mon
     monkeypatch.setattr(caplog.handler, "formatter", logs.LogFormatter())
     with app.app_context():
         people.make_association(db.session())
-        browser = browser_of(app, db.session())
+        browser = create_client(app, db.session())
         actor = people.sign_in(db.session(), browser, Role.DIRECTOR)
         page = browser.get("/prov/k0d?namn=Maj", headers={"X-Request-ID": "mitt-eget"})
         next_id = browser.get("/halsa").headers["X-Request-ID"]

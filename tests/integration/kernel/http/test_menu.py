@@ -12,16 +12,16 @@ from app.kernel.http.menu import PUBLIC_PAGES, SECTIONS
 from tests.factories.people import create_world
 
 
-def links(page, name):
+def read_nav_links(page, name):
     """Map each link text in a navigation element to its ``aria-current`` value."""
-    (found,) = page.tree.xpath(f"//nav[@aria-label='{name}']") or [None]
-    if found is None:
+    (nav,) = page.tree.xpath(f"//nav[@aria-label='{name}']") or [None]
+    if nav is None:
         return {}
-    return {a.text_content().strip(): a.get("aria-current") for a in found.iter("a")}
+    return {a.text_content().strip(): a.get("aria-current") for a in nav.iter("a")}
 
 
 @pytest.mark.parametrize(
-    ("role", "doors"),
+    ("role", "sections"),
     [
         (Role.DIRECTOR, SECTIONS),
         (Role.AUDITOR, SECTIONS),
@@ -30,45 +30,46 @@ def links(page, name):
         (Role.APPLICANT, ("Översikt", "Ansökningar")),
     ],
 )
-def test_everybody_sees_the_doors_that_lead_somewhere(client, db_session, sign_in, role, doors):
+def test_each_role_sees_only_its_menu_sections(client, db_session, sign_in, role, sections):
     create_world(db_session, logins=False)
     sign_in(client, role)
 
-    assert tuple(links(client.get("/oversikt"), "Huvudmeny")) == doors
+    assert tuple(read_nav_links(client.get("/oversikt"), "Huvudmeny")) == sections
 
 
-def test_a_list_shows_the_others_behind_its_door_and_a_page_of_a_list_does_not(
-    client, db_session, sign_in
-):
+def test_submenu_is_shown_on_list_pages_only(client, db_session, sign_in):
     create_world(db_session, logins=False)
     sign_in(client, Role.DIRECTOR)
 
     page = client.get("/uppdrag")
-    assert links(page, "Huvudmeny")["Möten"] == "page"
-    places = links(page, "Möten")
-    assert list(places) == ["Sammanträden", "Beslutsförteckning", "Uppdrag", "Delegationsbeslut"]
-    assert [name for name, current in places.items() if current] == ["Uppdrag"]
+    assert read_nav_links(page, "Huvudmeny")["Möten"] == "page"
+    submenu = read_nav_links(page, "Möten")
+    assert list(submenu) == ["Sammanträden", "Beslutsförteckning", "Uppdrag", "Delegationsbeslut"]
+    assert [name for name, current in submenu.items() if current] == ["Uppdrag"]
 
     page = client.get("/sammantraden/nytt")
-    assert links(page, "Huvudmeny")["Möten"] == "page"
-    assert links(page, "Möten") == {}
+    assert read_nav_links(page, "Huvudmeny")["Möten"] == "page"
+    assert read_nav_links(page, "Möten") == {}
 
 
-def test_what_is_ones_own_is_under_ones_initials(client, db_session, sign_in):
+def test_user_menu_depends_on_the_role(client, db_session, sign_in):
     create_world(db_session, logins=False)
     sign_in(client, Role.REGULAR)
-    assert list(links(client.get("/oversikt"), "Min meny")) == ["Mitt konto", "Publika sidor"]
+    assert list(read_nav_links(client.get("/oversikt"), "Min meny")) == [
+        "Mitt konto",
+        "Publika sidor",
+    ]
 
     sign_in(client, Role.DIRECTOR)
-    own = ["Mitt konto", "Förbundet", "Importera", "Publika sidor"]
-    assert list(links(client.get("/oversikt"), "Min meny")) == own
+    director_links = ["Mitt konto", "Förbundet", "Importera", "Publika sidor"]
+    assert list(read_nav_links(client.get("/oversikt"), "Min meny")) == director_links
 
 
 def test_visitors_have_the_public_pages(client, db_session):
     create_world(db_session, logins=False)
 
     page = client.get("/anslagstavla")
-    assert links(page, "Huvudmeny") == {
+    assert read_nav_links(page, "Huvudmeny") == {
         "Beslut": None,
         "Sök medel": None,
         "Beviljade insatser": None,

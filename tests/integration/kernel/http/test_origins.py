@@ -7,7 +7,7 @@ from flask import Response
 
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, SIGNED_IN, requires
-from tests.conftest import browser_of
+from tests.conftest import create_client
 from tests.support import people
 
 PUBLIC_ADDRESS = "https://klubba.example"
@@ -23,13 +23,15 @@ def browser(make_app):
         app.add_url_rule(path, path.strip("/"), view, methods=["POST"])
     with app.app_context():
         people.make_association(db.session())
-        yield browser_of(app, db.session())
+        yield create_client(app, db.session())
 
 
-def expired(browser, **headers):
+def post_without_token(browser, **headers):
     """Send a form whose token is gone."""
-    named = {name.replace("_", "-"): value for name, value in headers.items()}
-    return browser.post("/skriv", data={"text": "Långt stycke"}, headers=named, without_token=True)
+    http_headers = {name.replace("_", "-"): value for name, value in headers.items()}
+    return browser.post(
+        "/skriv", data={"text": "Långt stycke"}, headers=http_headers, without_token=True
+    )
 
 
 @pytest.mark.parametrize(
@@ -48,15 +50,15 @@ def expired(browser, **headers):
         {"Origin": "http://klubba.example"},
     ],
 )
-def test_what_another_site_began_is_never_completed_by_a_click(browser, headers):
-    answer = expired(browser, **headers)
+def test_cross_site_post_is_not_offered_for_resubmission(browser, headers):
+    response = post_without_token(browser, **headers)
 
-    assert answer.status_code == 400
-    assert AGAIN not in answer.text
-    assert "Långt stycke" not in answer.text
+    assert response.status_code == 400
+    assert AGAIN not in response.text
+    assert "Långt stycke" not in response.text
 
 
-def test_neither_is_it_completed_by_logging_in_again(browser):
+def test_cross_site_post_is_not_kept_for_login(browser):
     form, foreign = {"text": "Långt stycke"}, {"Origin": "https://lura.example"}
 
     assert "Långt stycke" in browser.post("/sluten", data=form).text
@@ -74,7 +76,7 @@ def test_neither_is_it_completed_by_logging_in_again(browser):
     ],
 )
 def test_an_honest_person_with_an_old_page_keeps_the_text(browser, headers):
-    answer = expired(browser, **headers)
+    answer = post_without_token(browser, **headers)
 
     assert answer.form("/skriv")["text"] == "Långt stycke"
     assert AGAIN in answer.words
@@ -102,15 +104,15 @@ def test_another_site_is_refused_on_https_also_when_it_knows_the_token(browser):
         assert browser.post("/skriv", headers={**https, "Origin": origin}).status_code == 400
 
 
-def test_plain_http_is_told_as_the_reason_with_what_to_set(browser):
-    answer = expired(browser, Origin="http://klubba.example")
+def test_plain_http_error_names_the_setting_to_change(browser):
+    response = post_without_token(browser, Origin="http://klubba.example")
 
-    assert answer.heading == "Adressen behöver börja med https"
-    assert "KLUBBA_PROXIES=1" in answer.words
-    assert PUBLIC_ADDRESS in [link.get("href") for link in answer.tree.iter("a")]
+    assert response.heading == "Adressen behöver börja med https"
+    assert "KLUBBA_PROXIES=1" in response.words
+    assert PUBLIC_ADDRESS in [link.get("href") for link in response.tree.iter("a")]
 
 
 def test_autosave_from_another_site_gets_no_page(browser):
-    answer = expired(browser, Origin="https://lura.example", Accept="application/json")
+    answer = post_without_token(browser, Origin="https://lura.example", Accept="application/json")
 
     assert (answer.status_code, answer.json) == (400, {"error": 400})

@@ -14,27 +14,27 @@ from app.kernel.database import db
 from app.kernel.http import base_url
 from app.kernel.http.authz import SIGNED_IN, requires
 from app.kernel.ops import startup
-from tests.conftest import browser_of
+from tests.conftest import create_client
 from tests.support import people
 
 AT_WORK = {"Origin": "https://klubba.example", "Sec-Fetch-Site": "same-origin"}
 
 
 @pytest.mark.parametrize(
-    ("given", "leads_to"),
+    ("extra_env", "expected_url"),
     [({}, "http://127.0.0.1:5104"), ({"KLUBBA_URL": "https://a.example"}, "https://a.example")],
 )
-def test_links_lead_to_the_port_that_the_development_server_was_given(given, leads_to):
-    env = {"SECRET_KEY": "h" * 32, "PORT": "8000", **given}
+def test_links_lead_to_the_port_that_the_development_server_was_given(extra_env, expected_url):
+    env = {"SECRET_KEY": "h" * 32, "PORT": "8000", **extra_env}
     with click.Context(run_command) as running:
         running.params["port"] = 5104
         base_url.use_flask_run_port(env)
 
-    assert Settings.from_env(env).base_url == leads_to
+    assert Settings.from_env(env).base_url == expected_url
 
 
 @pytest.fixture
-def make_old(make_app):
+def make_app_without_url(make_app):
     """Make a program in production that was started without KLUBBA_URL."""
 
     def saved():
@@ -48,7 +48,7 @@ def make_old(make_app):
     return make
 
 
-def address(app):
+def load_base_url(app):
     with app.app_context():
         base_url.load_saved_url()
         return settings().base_url
@@ -56,33 +56,42 @@ def address(app):
 
 def save_as(app, role, **headers):
     with app.app_context():
-        browser = browser_of(app, db.session())
+        browser = create_client(app, db.session())
         people.sign_in(db.session(), browser, role)
         sent = {**AT_WORK, **{name.replace("_", "-"): value for name, value in headers.items()}}
         browser.post("/spara", headers=sent)
 
 
-def test_links_lead_to_where_the_office_works_and_never_to_the_readers_own_machine(make_old):
-    web, worker = make_old(), make_old()
+def test_base_url_is_learned_from_the_office_but_never_from_localhost(make_app_without_url):
+    web, worker = make_app_without_url(), make_app_without_url()
     with web.app_context():
         people.make_association(db.session())
         db.session().commit()
-    assert address(web) == ""
+    assert load_base_url(web) == ""
 
     save_as(web, Role.REGULAR)
     save_as(web, Role.DIRECTOR, Origin="http://127.0.0.1:8000")
     save_as(web, Role.DIRECTOR, Origin="https://lura.example", Sec_Fetch_Site="cross-site")
-    assert address(web) == ""
+    assert load_base_url(web) == ""
 
     save_as(web, Role.DIRECTOR)
-    assert address(web) == address(worker) == address(make_old()) == "https://klubba.example"
+    assert (
+        load_base_url(web)
+        == load_base_url(worker)
+        == load_base_url(make_app_without_url())
+        == "https://klubba.example"
+    )
     with web.app_context():
-        told = [f.advice for f in startup.find_problems(settings()) if f.name == "KLUBBA_URL"]
-    assert told == ["Skriv KLUBBA_URL=https://klubba.example om det är rätt adress."]
+        advice = [
+            problem.advice
+            for problem in startup.find_problems(settings())
+            if problem.name == "KLUBBA_URL"
+        ]
+    assert advice == ["Skriv KLUBBA_URL=https://klubba.example om det är rätt adress."]
 
 
 def test_a_configured_address_is_never_changed(make_app):
-    given = frozenset({"KLUBBA_URL"})
-    app = make_app(production=True, base_url="https://ratt.example", given=given)
+    set_variables = frozenset({"KLUBBA_URL"})
+    app = make_app(production=True, base_url="https://ratt.example", given=set_variables)
 
-    assert address(app) == "https://ratt.example"
+    assert load_base_url(app) == "https://ratt.example"

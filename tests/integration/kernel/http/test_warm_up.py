@@ -19,7 +19,7 @@ def folder(tmp_path):
     return folder
 
 
-def start(folder, cache):
+def start_and_render(folder, cache):
     """Return what the page says after a start, and which templates were compiled."""
     app = Flask("start", template_folder=folder)
     app.jinja_env.add_extension(ComponentsExtension)
@@ -36,24 +36,24 @@ def start(folder, cache):
 
 def test_only_what_has_changed_is_compiled_again(folder, tmp_path):
     cache = tmp_path / "cache"
-    assert start(folder, cache) == ("1A", ["components/a.html", "page.html"])
-    assert start(folder, cache) == ("1A", [])
+    assert start_and_render(folder, cache) == ("1A", ["components/a.html", "page.html"])
+    assert start_and_render(folder, cache) == ("1A", [])
 
     (folder / "page.html").write_text("2{{ sign() }}")
-    assert start(folder, cache) == ("2A", ["page.html"])
+    assert start_and_render(folder, cache) == ("2A", ["page.html"])
 
     (folder / "components" / "a.html").rename(folder / "components" / "b.html")
-    assert start(folder, cache) == ("2A", ["components/b.html", "page.html"])
+    assert start_and_render(folder, cache) == ("2A", ["components/b.html", "page.html"])
 
 
 def test_a_cache_that_is_damaged_or_cannot_be_written_stops_nothing(folder, tmp_path):
     cache = tmp_path / "cache"
-    start(folder, cache)
+    start_and_render(folder, cache)
     for file in cache.iterdir():
         file.write_bytes(file.read_bytes()[:20])
 
-    assert start(folder, cache) == ("1A", ["components/a.html", "page.html"])
-    assert start(folder, folder / "page.html" / "cache")[0] == "1A"
+    assert start_and_render(folder, cache) == ("1A", ["components/a.html", "page.html"])
+    assert start_and_render(folder, folder / "page.html" / "cache")[0] == "1A"
 
 
 def test_the_saved_dictionary_is_used_unless_it_is_damaged(tmp_path):

@@ -19,7 +19,7 @@ from app.kernel.core.errors import DomainError, EditConflict, NotFound, register
 from app.kernel.database import db
 from app.kernel.http import web
 from app.kernel.http.authz import PUBLIC, requires
-from tests.conftest import browser_of
+from tests.conftest import create_client
 from tests.support import people
 
 CONFLICT = EditConflict(
@@ -28,7 +28,7 @@ CONFLICT = EditConflict(
     other_person="Bo Ek",
     other_time=datetime(2017, 2, 24, 8, 2, tzinfo=UTC),
 )
-TROUBLES: dict[str, BaseException] = {
+ERRORS: dict[str, BaseException] = {
     "stale": StaleDataError("x"),
     "conflict": CONFLICT,
     "database": OperationalError("x", None, Exception("disk I/O error")),
@@ -40,7 +40,7 @@ TROUBLES: dict[str, BaseException] = {
 
 
 @pytest.fixture
-def small(make_app) -> Flask:
+def app_with_failing_views(make_app) -> Flask:
     """The application with views that go wrong."""
     register_messages({"web.rule": "Det saknas en dag.", "web.other": "Det saknas en plats."})
     app = make_app()
@@ -49,7 +49,7 @@ def small(make_app) -> Flask:
     def trouble(name: str) -> str:
         if name.isdigit():
             abort(int(name))
-        raise TROUBLES[name]
+        raise ERRORS[name]
 
     app.add_url_rule("/fel/<name>", "trouble", trouble, methods=["GET", "POST"])
     app.add_url_rule(
@@ -63,7 +63,7 @@ def small(make_app) -> Flask:
 
 
 @pytest.mark.parametrize(
-    ("written", "meant"),
+    ("typed_url", "canonical_url"),
     [
         ("/anslagstavla/", "/anslagstavla"),
         ("/Protokoll", "/protokoll"),
@@ -72,17 +72,19 @@ def small(make_app) -> Flask:
         ("/Finns", None),
     ],
 )
-def test_an_address_is_found_as_people_write_it(browser, written, meant):
-    answer = browser.get(written)
+def test_url_case_and_trailing_slash_are_redirected(browser, typed_url, canonical_url):
+    response = browser.get(typed_url)
 
-    assert (answer.status_code, answer.location) == ((301, meant) if meant else (404, None))
+    assert (response.status_code, response.location) == (
+        (301, canonical_url) if canonical_url else (404, None)
+    )
 
 
 @pytest.fixture
-def browser(small):
-    with small.app_context():
+def browser(app_with_failing_views):
+    with app_with_failing_views.app_context():
         people.make_association(db.session())
-        yield browser_of(small, db.session())
+        yield create_client(app_with_failing_views, db.session())
 
 
 @pytest.mark.parametrize(
@@ -138,15 +140,15 @@ def test_an_address_that_only_takes_forms_is_no_page(browser):
     assert (answer.status_code, answer.heading) == (405, "Sidan finns inte")
 
 
-def test_a_missing_slash_is_still_a_redirect(small):
+def test_a_missing_slash_is_still_a_redirect(app_with_failing_views):
     class Moved(HTTPException):
         code = 308
 
         def get_response(self, *_args, **_kwargs):
             return redirect("/halsa", 308)
 
-    with small.test_request_context("/"):
-        answer = small.handle_http_exception(Moved())
+    with app_with_failing_views.test_request_context("/"):
+        answer = app_with_failing_views.handle_http_exception(Moved())
 
     assert answer.status_code == 308
 
@@ -170,11 +172,11 @@ def test_a_conflict_tells_autosave_the_stored_version(browser):
     assert (answer.status_code, answer.json) == (409, {"error": 409, "version": 8})
 
 
-def test_every_unmet_reason_stands_on_the_page_of_a_refusal(browser):
-    answer = browser.get("/fel/rules")
+def test_error_page_lists_every_unmet_condition(browser):
+    response = browser.get("/fel/rules")
 
-    assert "Det saknas en dag." in answer.words
-    assert "Det saknas en plats." in answer.words
+    assert "Det saknas en dag." in response.words
+    assert "Det saknas en plats." in response.words
     as_json = browser.get("/fel/rules", headers={"Accept": "application/json"})
     assert as_json.json == {
         "error": 422, "sentences": ["Det saknas en dag.", "Det saknas en plats."],
@@ -200,7 +202,7 @@ def test_every_answer_carries_the_security_headers(browser):
     assert headers["Strict-Transport-Security"].startswith("max-age=")
 
 
-def test_plain_http_is_not_told_to_be_strict(browser):
+def test_plain_http_gets_no_hsts_header(browser):
     assert "Strict-Transport-Security" not in browser.get("/halsa").headers
 
 
@@ -240,15 +242,15 @@ def test_a_multipart_form_with_many_rows_is_taken(browser):
     assert answer.status_code == 200
 
 
-def test_a_file_over_the_limit_gets_the_page_also_without_a_login(browser, small):
-    big = b"x" * (small.config["MAX_CONTENT_LENGTH"] + 1)
+def test_a_file_over_the_limit_gets_the_page_also_without_a_login(browser, app_with_failing_views):
+    big = b"x" * (app_with_failing_views.config["MAX_CONTENT_LENGTH"] + 1)
     answer = browser.post("/logga-ut", data=big, content_type="multipart/form-data; boundary=y")
 
     assert (answer.status_code, answer.heading) == (413, "Filen är för stor")
 
 
-def test_a_download_keeps_its_swedish_name(small):
-    with small.test_request_context("/"):
+def test_a_download_keeps_its_swedish_name(app_with_failing_views):
+    with app_with_failing_views.test_request_context("/"):
         answer = web.download(b"x", filename='Kallelse "åäö".docx', media_type="application/x")
 
     assert answer.headers["Content-Disposition"] == (
@@ -297,7 +299,7 @@ def test_every_rule_builds_the_url_that_werkzeug_would(app):
             return type(error)
 
     for rule in app.url_map.iter_rules():
-        own, theirs = rule._compile_builder(), Rule._compile_builder(rule)
+        our_builder, werkzeug_builder = rule._compile_builder(), Rule._compile_builder(rule)
         for sample, query in product(samples, ({}, {"q": ["ö &", 1]}, {"q": []})):
             values = dict.fromkeys(rule.arguments, sample) | query
-            assert build(own, rule, values) == build(theirs, rule, values)
+            assert build(our_builder, rule, values) == build(werkzeug_builder, rule, values)

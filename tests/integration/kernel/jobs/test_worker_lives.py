@@ -13,7 +13,7 @@ from app.kernel.mail.transport import create_mailer
 
 
 @pytest.fixture
-def work(app, db_session, monkeypatch):
+def run_heartbeat_round(app, db_session, monkeypatch):
     """Return a function that runs a worker round with only the heartbeat task."""
     rounds = Hook()
     rounds.subscribe(heartbeat.record_worker_alive)
@@ -29,31 +29,31 @@ def work(app, db_session, monkeypatch):
     return do
 
 
-def test_a_worker_that_falls_silent_is_told_by_the_health_page(client, work, clock):
-    work()
+def test_health_page_reports_a_missing_heartbeat(client, run_heartbeat_round, clock):
+    run_heartbeat_round()
     clock.move(minutes=4)
     assert client.get("/halsa").text == "ok\n"
 
     clock.move(minutes=2)
     assert client.get("/halsa").text.startswith("ok\nBakgrundsarbetet har inte hörts av sedan 2017")
 
-    work()
+    run_heartbeat_round()
     assert client.get("/halsa").text == "ok\n"
 
 
-def test_a_worker_that_nobody_started_is_told_once_there_is_work(db_session, clock):
+def test_never_started_worker_is_reported_once_there_is_work(db_session, clock):
     assert heartbeat.worker_health(db_session, None).state is HealthState.OK
 
-    about = {"subject_type": "x", "subject_id": 1, "details": {}, "user_id": None}
-    done = {"actor_name": "Maj", "action": "x.done", "sentence": "gjorde något"}
-    db_session.add(AuditEntry(at=clock.move(), **about, **done))
+    subject_fields = {"subject_type": "x", "subject_id": 1, "details": {}, "user_id": None}
+    action_fields = {"actor_name": "Maj", "action": "x.done", "sentence": "gjorde något"}
+    db_session.add(AuditEntry(at=clock.move(), **subject_fields, **action_fields))
     clock.move(minutes=6)
-    line = heartbeat.worker_health(db_session, None)
-    assert line.state is HealthState.STOPPED
-    assert "har aldrig varit igång" in line.sentence
+    health = heartbeat.worker_health(db_session, None)
+    assert health.state is HealthState.STOPPED
+    assert "har aldrig varit igång" in health.sentence
 
 
-def test_one_looks_soon_again_while_something_stands_still():
+def test_check_interval_backs_off_while_a_component_is_stopped():
     assert [heartbeat.minutes_until_next_check(rounds) for rounds in range(7)] == [
         15,
         1,
@@ -65,13 +65,13 @@ def test_one_looks_soon_again_while_something_stands_still():
     ]
 
 
-def test_costly_work_is_left_out_of_the_rounds_between(db_session):
-    done = []
+def test_throttled_task_is_skipped_within_its_interval(db_session):
+    calls = []
 
     def work(session):
-        done.append(session)
+        calls.append(session)
 
     for seconds in (60, 60, 0):
         worker.throttle(work, seconds)(db_session)
 
-    assert len(done) == 2
+    assert len(calls) == 2

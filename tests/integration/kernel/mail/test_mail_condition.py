@@ -12,38 +12,38 @@ from app.kernel.health.conditions import HealthState
 from app.kernel.mail import outbox
 from app.kernel.mail.transport import check_mail as mail
 from tests.support import smtp
-from tests.support.smtp import settings_to
+from tests.support.smtp import build_smtp_settings
 
 
 @pytest.fixture
-def look(app, monkeypatch):
+def check_mail_with(app, monkeypatch):
     """Return a function that runs the mail check with the given settings."""
 
-    def ask(settings):
+    def run_check(settings):
         with monkeypatch.context() as patch, app.app_context():
             patch.setitem(app.extensions, "settings", settings)
-            (found,) = mail()
-        return found
+            (health,) = mail()
+        return health
 
-    return ask
+    return run_check
 
 
-def test_a_server_that_lets_us_in_and_takes_our_address_is_right(app, look, tmp_path):
+def test_server_accepting_login_and_sender_is_healthy(app, check_mail_with, tmp_path):
     with smtp.serving(tmp_path, security="starttls") as box:
-        settings = settings_to(app, box, smtp_username="klubba", smtp_password="hemligt")
-        found = look(replace(settings, mail_from="Förbundet <klubba@förbund.example>"))
+        settings = build_smtp_settings(app, box, smtp_username="klubba", smtp_password="hemligt")
+        health = check_mail_with(replace(settings, mail_from="Förbundet <klubba@förbund.example>"))
 
-    assert (found.state, box.received) == (HealthState.OK, [])
+    assert (health.state, box.received) == (HealthState.OK, [])
     assert len(box.logins) == 1
 
 
-def test_what_stops_letters_is_told(app, look, tmp_path):
+def test_bad_login_refused_sender_and_down_server_are_reported(app, check_mail_with, tmp_path):
     with smtp.serving(tmp_path, security="starttls") as box:
         login = {"smtp_username": "klubba", "smtp_password": "fel"}
-        refused = look(settings_to(app, box, **login))
+        refused = check_mail_with(build_smtp_settings(app, box, **login))
         box.refuses["klubba@localhost"] = "550 5.7.60 Not allowed to send as this sender"
-        sender = look(settings_to(app, box))
-    gone = look(settings_to(app, box))
+        sender = check_mail_with(build_smtp_settings(app, box))
+    gone = check_mail_with(build_smtp_settings(app, box))
 
     assert {refused.state, sender.state, gone.state} == {HealthState.STOPPED}
     assert "SMTP_PASSWORD" in refused.sentence
@@ -51,7 +51,9 @@ def test_what_stops_letters_is_told(app, look, tmp_path):
     assert "tar inte emot förbindelser" in gone.sentence
 
 
-def test_letters_that_wait_although_the_server_is_right_are_told(app, db_session, look, tmp_path):
+def test_postponed_emails_give_a_warning_despite_a_healthy_server(
+    app, db_session, check_mail_with, tmp_path
+):
     """The worker may have been started before the settings were mended."""
     outbox.queue_mail(
         db_session,
@@ -67,15 +69,15 @@ def test_letters_that_wait_although_the_server_is_right_are_told(app, db_session
     )
     db_session.commit()
     with smtp.serving(tmp_path, security="starttls") as box:
-        found = look(settings_to(app, box))
+        health = check_mail_with(build_smtp_settings(app, box))
 
-    assert found.state is HealthState.WARNING
-    assert found.sentence.endswith("men meddelanden väntar: Servern kräver inloggning.")
-    assert "Starta om worker" in found.advice
+    assert health.state is HealthState.WARNING
+    assert health.sentence.endswith("men meddelanden väntar: Servern kräver inloggning.")
+    assert "Starta om worker" in health.advice
 
 
-def test_without_a_server_it_stands_still_in_production_only(app, look):
+def test_missing_smtp_host_is_fatal_only_in_production(app, check_mail_with):
     settings = replace(app.extensions["settings"], smtp_host="")
 
-    assert look(settings).state is HealthState.WARNING
-    assert look(replace(settings, production=True)).state is HealthState.STOPPED
+    assert check_mail_with(settings).state is HealthState.WARNING
+    assert check_mail_with(replace(settings, production=True)).state is HealthState.STOPPED

@@ -12,14 +12,14 @@ from app.kernel.jobs import worker
 from app.kernel.mail.outbox import OutboxMessage, queue_mail
 from app.kernel.mail.transport import create_mailer
 from tests.support import smtp
-from tests.support.smtp import settings_to
-from tests.support.tokens import giving_tokens
+from tests.support.smtp import build_smtp_settings
+from tests.support.tokens import running_token_server
 
 MAILBOX = "klubba@klubba.se"
 
 
 @pytest.fixture
-def letter(db_session, clock):
+def reload_email(db_session, clock):
     """Queue one e-mail, and return a function that reloads it."""
     facts = {"heading": "Kallelse", "body": "Välkommen.", "subject_type": "x", "subject_id": 1}
     queue_mail(db_session, recipient="siv@example.se", **facts)
@@ -27,9 +27,9 @@ def letter(db_session, clock):
 
     def read():
         db_session.expire_all()
-        found = db_session.scalars(select(OutboxMessage).order_by(OutboxMessage.id)).first()
+        message = db_session.scalars(select(OutboxMessage).order_by(OutboxMessage.id)).first()
         db_session.commit()
-        return found
+        return message
 
     return read
 
@@ -40,35 +40,37 @@ def deliver(settings, mailer=None):
         pass
 
 
-@pytest.mark.parametrize("only", ["PLAIN", "LOGIN"])
-def test_a_name_and_a_password_with_swedish_letters_are_let_in(app, letter, tmp_path, clock, only):
-    others = {"PLAIN", "LOGIN"} - {only}
+@pytest.mark.parametrize("mechanism", ["PLAIN", "LOGIN"])
+def test_a_name_and_a_password_with_swedish_letters_are_let_in(
+    app, reload_email, tmp_path, clock, mechanism
+):
+    others = {"PLAIN", "LOGIN"} - {mechanism}
     with smtp.serving(tmp_path, security="starttls", auth_exclude_mechanism=others) as box:
         box.login = ("förbundet".encode(), "blåbärsö €".encode())
         # The ring comes as a sign of its own from some keyboards and files.
-        given = {"smtp_username": "fo\u0308rbundet", "smtp_password": "bla\u030abärsö €"}
-        deliver(settings_to(app, box, **given))
+        credentials = {"smtp_username": "fo\u0308rbundet", "smtp_password": "bla\u030abärsö €"}
+        deliver(build_smtp_settings(app, box, **credentials))
 
-    assert letter().sent_at
+    assert reload_email().sent_at
 
 
-def test_a_refused_password_is_shown_once_and_the_letter_waits(app, letter, tmp_path, clock):
+def test_rejected_password_is_tried_once_and_the_email_waits(app, reload_email, tmp_path, clock):
     with smtp.serving(tmp_path, security="starttls") as box:
-        given = {"smtp_username": "klubba", "smtp_password": "fel lösen"}
+        credentials = {"smtp_username": "klubba", "smtp_password": "fel lösen"}
         for _ in range(20):
-            deliver(settings_to(app, box, **given))
+            deliver(build_smtp_settings(app, box, **credentials))
             clock.move(minutes=1)
         assert len(box.logins) == 1
-        waiting = letter()
+        waiting = reload_email()
         assert (waiting.attempts, waiting.failed_at) == (0, None)
         assert "Kontrollera SMTP_USERNAME och SMTP_PASSWORD" in waiting.last_error
         assert "Lösenordet har å, ä, ö" in waiting.last_error
         assert "Svaret var: 535" in waiting.last_error
 
         clock.move(minutes=30)
-        deliver(settings_to(app, box, smtp_username="klubba", smtp_password="hemligt"))
+        deliver(build_smtp_settings(app, box, smtp_username="klubba", smtp_password="hemligt"))
 
-    assert letter().sent_at
+    assert reload_email().sent_at
 
 
 class TestTokens:
@@ -79,23 +81,23 @@ class TestTokens:
 
     @pytest.fixture
     def office(self, box):
-        with giving_tokens(box) as office:
+        with running_token_server(box) as office:
             yield office
 
     def settings(self, app, box, office, **oauth):
-        return settings_to(
+        return build_smtp_settings(
             app, box, smtp_username=MAILBOX, smtp_oauth=replace(office.settings, **oauth)
         )
 
-    def test_a_letter_leaves_with_a_token_that_is_kept_while_it_holds(
-        self, app, letter, db_session, box, office, clock
+    def test_token_is_reused_until_it_expires(
+        self, app, reload_email, db_session, box, office, clock
     ):
         settings = self.settings(app, box, office)
         mailer = create_mailer(settings)
         deliver(settings, mailer)
-        (asked,) = office.asked
-        assert asked["grant_type"] == "client_credentials"
-        assert asked["scope"] == "https://outlook.office365.com/.default"
+        (token_request,) = office.asked
+        assert token_request["grant_type"] == "client_credentials"
+        assert token_request["scope"] == "https://outlook.office365.com/.default"
 
         for minutes, fetched in ((50, 1), (6, 2)):
             clock.move(minutes=minutes)
@@ -113,7 +115,7 @@ class TestTokens:
 
         assert len(box.received) == 3
 
-    def test_a_token_that_was_withdrawn_is_fetched_anew(self, app, letter, box, office, clock):
+    def test_revoked_token_is_replaced(self, app, reload_email, box, office, clock):
         settings = self.settings(app, box, office)
         mailer = create_mailer(settings)
         mailer.open()
@@ -121,53 +123,53 @@ class TestTokens:
         box.tokens.clear()
         deliver(settings, mailer)
 
-        assert letter().sent_at
+        assert reload_email().sent_at
         assert len(office.asked) == 2
 
     @pytest.mark.parametrize(
-        ("answer", "told"),
+        ("answer", "expected_error"),
         [
             ("AADSTS7000215: Invalid client secret provided.", "hemlighetens värde, inte dess id"),
             ("AADSTS7000222: The provided client secret keys are expired.", "har gått ut"),
         ],
     )
-    def test_a_refused_secret_is_told_and_the_letter_waits(
-        self, app, letter, box, office, clock, answer, told
+    def test_rejected_secret_is_reported_and_the_email_waits(
+        self, app, reload_email, box, office, clock, answer, expected_error
     ):
         office.refusal = answer
         deliver(self.settings(app, box, office))
 
-        waiting = letter()
+        waiting = reload_email()
         assert (waiting.attempts, waiting.failed_at) == (0, None)
-        assert told in waiting.last_error
+        assert expected_error in waiting.last_error
         assert answer in waiting.last_error
 
-    def test_a_mailbox_that_the_application_may_not_use_is_told(
-        self, app, letter, box, office, clock
-    ):
+    def test_forbidden_mailbox_is_reported(self, app, reload_email, box, office, clock):
         settings = self.settings(app, box, office)
         deliver(replace(settings, smtp_username="annan@klubba.se"))
 
-        assert "släpper inte in appen till brevlådan annan@klubba.se" in letter().last_error
+        assert "släpper inte in appen till brevlådan annan@klubba.se" in reload_email().last_error
 
-    def test_a_token_server_that_cannot_be_reached_is_told(self, app, letter, box, office, clock):
-        with smtp.silent() as port:
+    def test_unreachable_token_server_is_reported(self, app, reload_email, box, office, clock):
+        with smtp.silent_server() as port:
             pass  # nobody listens there any more
         closed = f"https://{smtp.HOST}:{port}/token"
         deliver(self.settings(app, box, office, token_url=closed))
 
-        assert "Kontrollera SMTP_OAUTH_TOKEN_URL" in letter().last_error
+        assert "Kontrollera SMTP_OAUTH_TOKEN_URL" in reload_email().last_error
 
 
-def test_a_server_that_has_ended_passwords_gets_the_advice_to_use_oauth(app, letter, tmp_path):
+def test_a_server_that_has_ended_passwords_gets_the_advice_to_use_oauth(
+    app, reload_email, tmp_path
+):
     reply = "550 5.7.30 Basic authentication is not supported for Client Submission"
 
     def refuse(*_arguments):
         return AuthResult(success=False, handled=False, message=reply)
 
     with smtp.serving(tmp_path, security="starttls", authenticator=refuse) as box:
-        deliver(settings_to(app, box, smtp_username="klubba", smtp_password="hemligt"))
+        deliver(build_smtp_settings(app, box, smtp_username="klubba", smtp_password="hemligt"))
 
-    assert letter().failed_at is None
-    assert "SMTP_OAUTH_CLIENT_ID" in letter().last_error
-    assert "SMTP_PASSWORD" not in letter().last_error
+    assert reload_email().failed_at is None
+    assert "SMTP_OAUTH_CLIENT_ID" in reload_email().last_error
+    assert "SMTP_PASSWORD" not in reload_email().last_error

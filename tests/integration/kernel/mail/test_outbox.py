@@ -20,36 +20,36 @@ from app.kernel.mail.outbox import LEASE_DURATION, RETRY_DELAYS, OutboxMessage, 
 from app.kernel.mail.transport import FolderMailer, create_mailer
 from tests.support import processes, smtp
 from tests.support.people import make_person
-from tests.support.smtp import settings_to
+from tests.support.smtp import build_smtp_settings
 
-PATIENCE = 90  # seconds for a process to start on a busy machine
+STARTUP_TIMEOUT = 90  # seconds for a process to start on a busy machine
 CALENDAR = "BEGIN:VCALENDAR\r\nMETHOD:REQUEST\r\nEND:VCALENDAR\r\n"
 
 
-def queue(session, recipient="siv@example.se", **values):
+def queue_email(session, recipient="siv@example.se", **values):
     facts = {"heading": "Kallelse", "body": "Välkommen.", "subject_type": "x", "subject_id": 1}
     return queue_mail(session, recipient=recipient, **{**facts, **values})
 
 
-def deliver(settings):
+def deliver_all(settings):
     mailer = create_mailer(settings)
     while worker.deliver_next(settings, mailer):
         pass
 
 
-def rows(session):
+def reload_messages(session):
     session.expire_all()
-    found = session.scalars(select(OutboxMessage).order_by(OutboxMessage.id)).all()
+    messages = session.scalars(select(OutboxMessage).order_by(OutboxMessage.id)).all()
     session.commit()  # a worker waits for the lock of whoever reads without saying so
-    return found
+    return messages
 
 
 def test_mail_of_a_rolled_back_transaction_never_leaves(app, db_session, tmp_path):
     with smtp.serving(tmp_path, security="starttls") as box:
         with pytest.raises(RuntimeError), db.committing(db_session):
-            queue(db_session)
+            queue_email(db_session)
             raise RuntimeError
-        deliver(settings_to(app, box))
+        deliver_all(build_smtp_settings(app, box))
 
     assert box.received == []
 
@@ -58,14 +58,14 @@ def test_mail_of_a_rolled_back_transaction_never_leaves(app, db_session, tmp_pat
 def test_a_queued_mail_arrives_whole_and_once(app, db_session, tmp_path, security, clock):
     sha256 = get_storage().put(b"%PDF-1.7 bytes")
     attachment = {"sha256": sha256, "filename": "Kallelse åäö.pdf", "media_type": "application/pdf"}
-    message = queue(
+    message = queue_email(
         db_session, calendar=CALENDAR, calendar_method="REQUEST", attachments=[attachment]
     )
     db_session.commit()
     with smtp.serving(tmp_path, security=security) as box:
-        settings = settings_to(app, box, security)
-        deliver(settings)
-        deliver(settings)
+        settings = build_smtp_settings(app, box, security)
+        deliver_all(settings)
+        deliver_all(settings)
 
     assert box.ids == [message.message_id]
     assert box.over_tls == [security != "none"]
@@ -79,79 +79,79 @@ def test_a_queued_mail_arrives_whole_and_once(app, db_session, tmp_path, securit
     assert named.get_content().decode() == kinds["text/calendar"].get_content()
     assert kinds["application/pdf"].get_content() == b"%PDF-1.7 bytes"
     assert kinds["application/pdf"].get_filename() == "Kallelse åäö.pdf"
-    assert rows(db_session)[0].sent_at is not None
+    assert reload_messages(db_session)[0].sent_at is not None
 
 
 @pytest.mark.parametrize("security", ["starttls", "tls"])
 def test_a_server_with_a_strangers_certificate_gets_nothing(
     app, db_session, tmp_path, security, clock
 ):
-    queue(db_session)
+    queue_email(db_session)
     db_session.commit()
     (tmp_path / "other").mkdir()
     with (
         smtp.serving(tmp_path, security=security) as box,
         smtp.serving(tmp_path / "other", security=security) as stranger,
     ):
-        deliver(replace(settings_to(app, box, security), smtp_ca_file=stranger.ca_file))
+        deliver_all(replace(build_smtp_settings(app, box, security), smtp_ca_file=stranger.ca_file))
 
     assert box.received == []
-    assert "CERTIFICATE_VERIFY_FAILED" in rows(db_session)[0].last_error
+    assert "CERTIFICATE_VERIFY_FAILED" in reload_messages(db_session)[0].last_error
 
 
 @pytest.mark.parametrize("security", ["starttls", "tls"])
 def test_a_certificate_for_another_name_is_refused(app, db_session, tmp_path, security, clock):
-    queue(db_session)
+    queue_email(db_session)
     db_session.commit()
     with smtp.serving(tmp_path, security=security, name="mail.example.se") as box:
-        deliver(settings_to(app, box, security))
+        deliver_all(build_smtp_settings(app, box, security))
 
     assert box.received == []
-    assert "CERTIFICATE_VERIFY_FAILED" in rows(db_session)[0].last_error
+    assert "CERTIFICATE_VERIFY_FAILED" in reload_messages(db_session)[0].last_error
 
 
 def test_a_server_without_tls_gets_nothing_when_tls_is_asked_for(app, db_session, tmp_path, clock):
-    queue(db_session)
+    queue_email(db_session)
     db_session.commit()
     with smtp.serving(tmp_path, security="none") as box:
-        deliver(settings_to(app, box, "starttls"))
+        deliver_all(build_smtp_settings(app, box, "starttls"))
 
     assert box.received == []
-    assert "STARTTLS" in rows(db_session)[0].last_error
+    assert "STARTTLS" in reload_messages(db_session)[0].last_error
 
 
 def test_mail_waits_while_the_server_is_down_and_leaves_when_it_is_back(
     app, db_session, tmp_path, clock
 ):
-    queue(db_session)
+    queue_email(db_session)
     db_session.commit()
     with smtp.serving(tmp_path, security="none") as box:
         pass
-    deliver(settings_to(app, box, "none"))
-    waiting = rows(db_session)[0]
+    deliver_all(build_smtp_settings(app, box, "none"))
+    waiting = reload_messages(db_session)[0]
     assert (waiting.attempts, waiting.sent_at) == (0, None)
     assert "tar inte emot förbindelser" in waiting.last_error
 
     with smtp.serving(tmp_path, security="none") as box:
-        deliver(settings_to(app, box, "none"))
+        deliver_all(build_smtp_settings(app, box, "none"))
         assert box.received == []
         clock.move(minutes=5)
-        deliver(settings_to(app, box, "none"))
+        deliver_all(build_smtp_settings(app, box, "none"))
 
     assert box.ids == [waiting.message_id]
-    assert rows(db_session)[0].last_error is None
+    assert reload_messages(db_session)[0].last_error is None
 
 
 def test_a_mail_that_is_always_put_off_is_given_up_and_says_why(app, db_session, tmp_path, clock):
-    queue(db_session)
+    queue_email(db_session)
     db_session.commit()
     with smtp.serving(tmp_path, security="none") as box:
         box.answer = "451 Try later"
         for minutes in (0, *RETRY_DELAYS):
             clock.move(minutes=minutes)
-            deliver(settings_to(app, box, "none"))
+            deliver_all(build_smtp_settings(app, box, "none"))
 
-    given_up = rows(db_session)[0]
+    given_up = reload_messages(db_session)[0]
     assert given_up.attempts == len(RETRY_DELAYS) + 1
     assert given_up.failed_at is not None
     assert "451 Try later" in given_up.last_error
@@ -160,19 +160,21 @@ def test_a_mail_that_is_always_put_off_is_given_up_and_says_why(app, db_session,
 
 
 def test_one_refused_mail_does_not_hold_the_others_up(app, db_session, tmp_path, clock):
-    queue(db_session, attachments=[{"sha256": "0" * 64, "filename": "x", "media_type": "a/b"}])
-    second = queue(db_session)
+    queue_email(
+        db_session, attachments=[{"sha256": "0" * 64, "filename": "x", "media_type": "a/b"}]
+    )
+    second = queue_email(db_session)
     db_session.commit()
     with smtp.serving(tmp_path, security="none") as box:
-        deliver(settings_to(app, box, "none"))
+        deliver_all(build_smtp_settings(app, box, "none"))
 
     assert box.ids == [second.message_id]
-    assert rows(db_session)[0].last_error
+    assert reload_messages(db_session)[0].last_error
 
 
 def test_two_workers_never_take_the_same_mail(app, db_session, clock):
     for _ in range(40):
-        queue(db_session)
+        queue_email(db_session)
     db_session.commit()
     taken: list[int] = []
 
@@ -199,7 +201,7 @@ def test_two_workers_never_take_the_same_mail(app, db_session, clock):
 
 
 def test_a_leased_mail_is_left_alone_until_the_lease_is_over(db_session, clock):
-    queue(db_session)
+    queue_email(db_session)
     assert outbox.claim_next(db_session) is not None
     db_session.commit()
 
@@ -212,43 +214,43 @@ def test_a_leased_mail_is_left_alone_until_the_lease_is_over(db_session, clock):
 @pytest.mark.slow
 def test_a_worker_killed_in_the_middle_of_sending_loses_nothing(app, db_session, tmp_path, clock):
     """kill -9 between the server's yes and our note of it: one repeated mail, same Message-ID."""
-    messages = [queue(db_session), queue(db_session, "bo@example.se")]
+    messages = [queue_email(db_session), queue_email(db_session, "bo@example.se")]
     db_session.commit()
     settings = app.extensions["settings"]
     with smtp.serving(tmp_path, security="starttls") as box:
         box.hold = threading.Event()
-        with working(settings, box) as killed:
-            assert box.arrived.wait(PATIENCE)
+        with run_worker_process(settings, box) as killed:
+            assert box.arrived.wait(STARTUP_TIMEOUT)
             killed.kill()
             killed.wait()
         box.hold.set()
 
         clock.move(seconds=LEASE_DURATION.total_seconds())
         clock.move(days=4000)  # the killed worker's own clock was today's
-        deliver(settings_to(app, box))
+        deliver_all(build_smtp_settings(app, box))
 
     assert set(box.ids) == {message.message_id for message in messages}
     assert len(box.ids) == len(messages) + 1
-    assert all(row.sent_at for row in rows(db_session))
+    assert all(row.sent_at for row in reload_messages(db_session))
 
 
 @pytest.mark.slow
 def test_a_worker_sends_and_stops_when_told_to(app, db_session, tmp_path):
-    message = queue(db_session)
+    message = queue_email(db_session)
     db_session.commit()
     with (
         smtp.serving(tmp_path, security="starttls") as box,
-        working(app.extensions["settings"], box) as running,
+        run_worker_process(app.extensions["settings"], box) as running,
     ):
-        assert box.arrived.wait(PATIENCE)
+        assert box.arrived.wait(STARTUP_TIMEOUT)
         running.terminate()
-        assert running.wait(PATIENCE) == 0
+        assert running.wait(STARTUP_TIMEOUT) == 0
 
     assert box.ids == [message.message_id]
-    assert rows(db_session)[0].sent_at is not None
+    assert reload_messages(db_session)[0].sent_at is not None
 
 
-def working(settings, box):
+def run_worker_process(settings, box):
     """Run the worker as the command line starts it; it never outlives the block."""
     environment = {
         **os.environ,
@@ -263,42 +265,42 @@ def working(settings, box):
 
 
 def test_without_a_server_mail_is_kept_as_files_once_each(app, db_session, clock):
-    queue(db_session)
+    queue_email(db_session)
     db_session.commit()
     settings = app.extensions["settings"]
     mailer = create_mailer(settings)
     assert isinstance(mailer, FolderMailer)
 
-    deliver(settings)
-    (message,) = rows(db_session)
+    deliver_all(settings)
+    (message,) = reload_messages(db_session)
     message.sent_at, message.next_try_at = None, clock.move()
     db_session.commit()
-    deliver(settings)
+    deliver_all(settings)
 
     files = list(Path(settings.storage_dir.parent / "mail").glob("*.eml"))
     assert len(files) == 1
     assert message.message_id.encode() in files[0].read_bytes()
-    (kept,) = rows(db_session)
-    assert (kept.attempts, outbox.get_status(kept).word) == (2, "Sparat som fil")
+    (saved_message,) = reload_messages(db_session)
+    assert (saved_message.attempts, outbox.get_status(saved_message).word) == (2, "Sparat som fil")
 
 
 def test_in_production_mail_waits_until_there_is_a_server(app, db_session, tmp_path, clock):
-    queue(db_session)
+    queue_email(db_session)
     db_session.commit()
     with smtp.serving(tmp_path, security="starttls") as box:
-        settings = replace(settings_to(app, box), production=True)
+        settings = replace(build_smtp_settings(app, box), production=True)
         for _ in range(20):
-            deliver(replace(settings, smtp_host=""))
+            deliver_all(replace(settings, smtp_host=""))
             clock.move(days=1)
-        waiting = rows(db_session)[0]
+        waiting = reload_messages(db_session)[0]
         assert (waiting.attempts, waiting.sent_at, waiting.failed_at) == (0, None, None)
         assert "Ange den i SMTP_HOST" in outbox.get_status(waiting).why
-        deliver(settings)
+        deliver_all(settings)
 
     assert box.ids == [waiting.message_id]
 
 
-def test_what_fails_now_and_then_stops_nothing_else(app, db_session, monkeypatch):
+def test_failing_periodic_task_does_not_stop_the_others(app, db_session, monkeypatch):
     hook = Hook()
     hook.subscribe(lambda session: session.execute(text("SELECT nothing FROM nowhere")))
     hook.subscribe(make_person)
@@ -312,44 +314,48 @@ def test_what_fails_now_and_then_stops_nothing_else(app, db_session, monkeypatch
 
 @pytest.mark.slow
 def test_neither_a_silent_server_nor_a_hung_long_job_stops_other_work(app, db_session, monkeypatch):
-    queue(db_session)
+    queue_email(db_session)
     db_session.commit()
-    watched, made, let_go, stop = (threading.Event() for _ in range(4))
-    often, long = Hook(), Hook()
-    often.subscribe(lambda _session: watched.set())
-    long.subscribe(let_go.wait)
-    long.subscribe(made.set)
-    monkeypatch.setattr(worker, "periodic_tasks", often)
-    monkeypatch.setattr(worker, "long_jobs", long)
+    periodic_ran, long_job_ran, let_go, stop = (threading.Event() for _ in range(4))
+    periodic_hook, long_hook = Hook(), Hook()
+    periodic_hook.subscribe(lambda _session: periodic_ran.set())
+    long_hook.subscribe(let_go.wait)
+    long_hook.subscribe(long_job_ran.set)
+    monkeypatch.setattr(worker, "periodic_tasks", periodic_hook)
+    monkeypatch.setattr(worker, "long_jobs", long_hook)
     monkeypatch.setattr(worker, "SHUTDOWN_GRACE", 0.2)
-    with smtp.silent() as port:
+    with smtp.silent_server() as port:
         settings = replace(app.extensions["settings"], smtp_host=smtp.HOST, smtp_port=port)
         working = threading.Thread(
             target=worker.run_until, args=(stop, app, settings), kwargs={"pause": 0.01}
         )
         working.start()
-        assert watched.wait(PATIENCE)
-        assert made.wait(PATIENCE)
+        assert periodic_ran.wait(STARTUP_TIMEOUT)
+        assert long_job_ran.wait(STARTUP_TIMEOUT)
         stop.set()
         let_go.set()
-        working.join(PATIENCE)
+        working.join(STARTUP_TIMEOUT)
         assert not working.is_alive()
 
 
 def test_the_mails_about_one_thing_are_listed_in_order(db_session):
-    first, _, third = queue(db_session), queue(db_session, subject_id=2), queue(db_session)
+    first, _, third = (
+        queue_email(db_session),
+        queue_email(db_session, subject_id=2),
+        queue_email(db_session),
+    )
 
-    found = outbox.messages_about(db_session, subject_type="x", subject_id=1)
+    messages = outbox.messages_about(db_session, subject_type="x", subject_id=1)
 
-    assert [m.id for m in found] == [first.id, third.id]
+    assert [message.id for message in messages] == [first.id, third.id]
 
 
 def test_a_kept_mail_has_its_address_as_it_was_written(app, db_session):
-    queue(db_session, "björn@example.se")
+    queue_email(db_session, "björn@example.se")
     db_session.commit()
     settings = app.extensions["settings"]
 
-    deliver(settings)
+    deliver_all(settings)
 
-    (kept,) = Path(settings.storage_dir.parent / "mail").glob("*.eml")
-    assert "To: björn@example.se".encode() in kept.read_bytes()
+    (eml_file,) = Path(settings.storage_dir.parent / "mail").glob("*.eml")
+    assert "To: björn@example.se".encode() in eml_file.read_bytes()

@@ -15,11 +15,11 @@ from app.kernel.mail.outbox import RETRY_DELAYS, OutboxMessage, queue_mail
 from app.kernel.mail.smtp import SmtpMailer, Timeouts
 from app.kernel.mail.transport import create_mailer
 from tests.support import smtp
-from tests.support.smtp import settings_to
+from tests.support.smtp import build_smtp_settings
 
 
 @pytest.fixture
-def letters(db_session):
+def emails(db_session):
     """Return a helper that queues e-mails and iterates over their current rows."""
 
     class Letters:
@@ -31,41 +31,41 @@ def letters(db_session):
 
         def __iter__(self):
             db_session.expire_all()
-            found = db_session.scalars(select(OutboxMessage).order_by(OutboxMessage.id)).all()
+            messages = db_session.scalars(select(OutboxMessage).order_by(OutboxMessage.id)).all()
             db_session.commit()
-            return iter(found)
+            return iter(messages)
 
     return Letters()
 
 
-def deliver(settings, mailer=None):
+def deliver_all(settings, mailer=None):
     mailer = mailer or create_mailer(settings)
     while worker.deliver_next(settings, mailer):
         pass
 
 
-def test_many_letters_go_over_one_connection(app, letters, tmp_path, clock):
-    letters.queue(*(f"ledamot{number}@example.se" for number in range(5)))
+def test_many_emails_share_one_connection(app, emails, tmp_path, clock):
+    emails.queue(*(f"ledamot{number}@example.se" for number in range(5)))
     with smtp.serving(tmp_path, security="starttls") as box:
-        deliver(settings_to(app, box))
+        deliver_all(build_smtp_settings(app, box))
 
     assert (len(box.received), len(box.peers)) == (5, 1)
 
 
-def test_what_a_server_says_after_its_yes_makes_no_repeat(app, letters, tmp_path, clock):
-    letters.queue("siv@example.se", "bo@example.se")
+def test_error_at_quit_does_not_resend(app, emails, tmp_path, clock):
+    emails.queue("siv@example.se", "bo@example.se")
     with smtp.serving(tmp_path, security="none") as box:
         box.at_quit = "421 Too many connections"
         for _ in range(3):
-            deliver(settings_to(app, box, "none"))
+            deliver_all(build_smtp_settings(app, box, "none"))
             clock.move(days=1)
 
     assert len(box.received) == 2
-    assert all(row.sent_at and row.last_error is None for row in letters)
+    assert all(row.sent_at and row.last_error is None for row in emails)
 
 
-def test_a_yes_is_kept_though_the_database_is_busy(app, letters, tmp_path, clock):
-    letters.queue("siv@example.se")
+def test_accepted_email_is_marked_sent_despite_a_busy_database(app, emails, tmp_path, clock):
+    emails.queue("siv@example.se")
     failures = []
 
     def busy(_connection, _cursor, statement, parameters, *_):
@@ -75,34 +75,32 @@ def test_a_yes_is_kept_though_the_database_is_busy(app, letters, tmp_path, clock
 
     event.listen(db.engine(), "before_cursor_execute", busy)
     with smtp.serving(tmp_path, security="none") as box:
-        deliver(settings_to(app, box, "none"))
+        deliver_all(build_smtp_settings(app, box, "none"))
         clock.move(days=1)
-        deliver(settings_to(app, box, "none"))
+        deliver_all(build_smtp_settings(app, box, "none"))
     event.remove(db.engine(), "before_cursor_execute", busy)
 
     assert failures
     assert len(box.received) == 1
 
 
-def test_a_letter_without_an_answer_is_repeated_once_and_then_called_uncertain(
-    app, letters, tmp_path, clock
-):
-    letters.queue("siv@example.se")
+def test_unacknowledged_email_is_retried_once_then_marked_uncertain(app, emails, tmp_path, clock):
+    emails.queue("siv@example.se")
     with smtp.serving(tmp_path, security="none") as box:
         box.hangs_up = True
         for _ in range(10):
-            deliver(settings_to(app, box, "none"))
+            deliver_all(build_smtp_settings(app, box, "none"))
             clock.move(days=1)
 
     assert len(box.received) == 2
     assert len(set(box.ids)) == 1
-    (letter,) = letters
-    assert letter.failed_at
-    assert letter.last_error.startswith("Det är oklart om brevet kom fram")
+    (message,) = emails
+    assert message.failed_at
+    assert message.last_error.startswith("Det är oklart om brevet kom fram")
 
 
 @pytest.mark.parametrize(
-    ("answer", "told"),
+    ("answer", "expected_error"),
     [
         ("550 5.1.1 User unknown", "känner inte adressen siv@example.se"),
         ("550 No such user here", "känner inte adressen siv@example.se"),
@@ -113,93 +111,91 @@ def test_a_letter_without_an_answer_is_repeated_once_and_then_called_uncertain(
         ("554 Nej", "tar inte emot e-post till siv@example.se"),
     ],
 )
-def test_a_refused_address_is_told_at_once_in_swedish_and_stops_nobody_else(
-    app, letters, tmp_path, clock, answer, told
+def test_rejected_recipient_fails_at_once_without_blocking_others(
+    app, emails, tmp_path, clock, answer, expected_error
 ):
-    letters.queue("siv@example.se", "bo@example.se")
+    emails.queue("siv@example.se", "bo@example.se")
     with smtp.serving(tmp_path, security="none") as box:
         box.refuses["siv@example.se"] = answer
-        deliver(settings_to(app, box, "none"))
+        deliver_all(build_smtp_settings(app, box, "none"))
 
-    refused, sent = letters
+    refused, sent = emails
     assert refused.failed_at
-    assert told in refused.last_error
+    assert expected_error in refused.last_error
     assert refused.last_error.endswith(f"Svaret var: {answer}")
     assert sent.sent_at
 
 
-def test_an_address_that_is_put_off_is_tried_again(app, letters, tmp_path, clock):
-    letters.queue("siv@example.se")
+def test_an_address_that_is_put_off_is_tried_again(app, emails, tmp_path, clock):
+    emails.queue("siv@example.se")
     with smtp.serving(tmp_path, security="none") as box:
         box.refuses["siv@example.se"] = "450 4.7.1 Greylisted"
-        deliver(settings_to(app, box, "none"))
-        assert "450 4.7.1 Greylisted" in next(iter(letters)).last_error
+        deliver_all(build_smtp_settings(app, box, "none"))
+        assert "450 4.7.1 Greylisted" in next(iter(emails)).last_error
         box.refuses.clear()
         clock.move(minutes=RETRY_DELAYS[0])
-        deliver(settings_to(app, box, "none"))
+        deliver_all(build_smtp_settings(app, box, "none"))
 
     assert len(box.received) == 1
 
 
 @pytest.mark.parametrize(
-    ("sender", "told"),
+    ("reply", "expected_error"),
     [
         ("550 5.7.60 Client does not have permissions to send as this sender", "MAIL_FROM"),
         ("530 5.7.57 Client was not authenticated", "kräver inloggning"),
         ("451 4.3.0 Queue full", "tar inte emot e-post just nu"),
     ],
 )
-def test_a_refused_sender_lets_all_letters_wait_and_costs_none_of_them_a_try(
-    app, letters, tmp_path, clock, sender, told
+def test_rejected_sender_postpones_all_emails_without_using_attempts(
+    app, emails, tmp_path, clock, reply, expected_error
 ):
-    letters.queue("siv@example.se", "bo@example.se")
+    emails.queue("siv@example.se", "bo@example.se")
     with smtp.serving(tmp_path, security="none") as box:
-        box.refuses["klubba@localhost"] = sender
+        box.refuses["klubba@localhost"] = reply
         for _ in range(30):
-            deliver(settings_to(app, box, "none"))
+            deliver_all(build_smtp_settings(app, box, "none"))
             clock.move(hours=12)
-        assert all(told in row.last_error and row.attempts == 0 for row in letters)
-        assert not any(row.failed_at for row in letters)
+        assert all(expected_error in row.last_error and row.attempts == 0 for row in emails)
+        assert not any(row.failed_at for row in emails)
         box.refuses.clear()
-        deliver(settings_to(app, box, "none"))
+        deliver_all(build_smtp_settings(app, box, "none"))
 
     assert len(box.received) == 2
 
 
-def test_a_server_that_does_not_relay_holds_only_those_letters(app, letters, tmp_path, clock):
-    letters.queue("siv@annan.se", "bo@example.se")
+def test_denied_relay_postpones_only_the_affected_emails(app, emails, tmp_path, clock):
+    emails.queue("siv@annan.se", "bo@example.se")
     with smtp.serving(tmp_path, security="none") as box:
         box.refuses["siv@annan.se"] = "554 5.7.1 Relay access denied"
-        deliver(settings_to(app, box, "none"))
+        deliver_all(build_smtp_settings(app, box, "none"))
 
-    waiting, sent = letters
+    waiting, sent = emails
     assert sent.sent_at
     assert (waiting.failed_at, waiting.attempts) == (None, 0)
     assert "skickar inte vidare e-post till annan.se" in waiting.last_error
 
 
-def test_a_silent_server_is_asked_once_and_then_left_alone(app, letters, clock):
-    letters.queue(*(f"ledamot{number}@example.se" for number in range(12)))
-    with smtp.silent() as port:
+def test_a_silent_server_is_asked_once_and_then_left_alone(app, emails, clock):
+    emails.queue(*(f"ledamot{number}@example.se" for number in range(12)))
+    with smtp.silent_server() as port:
         settings = replace(app.extensions["settings"], smtp_host=smtp.HOST, smtp_port=port)
-        deliver(settings, SmtpMailer(settings, Timeouts.uniform(0.05)))
-        letters.queue("sen@example.se")
+        deliver_all(settings, SmtpMailer(settings, Timeouts.uniform(0.05)))
+        emails.queue("sen@example.se")
         patient = SmtpMailer(settings)  # would wait for minutes
-        deliver(settings, patient)
+        deliver_all(settings, patient)
 
-    assert all(row.attempts == 0 and "svarar inte" in row.last_error for row in letters)
+    assert all(row.attempts == 0 and "svarar inte" in row.last_error for row in emails)
 
 
-def test_a_letter_that_is_larger_than_the_server_takes_says_both_sizes(
-    app, letters, tmp_path, clock
-):
-    letters.queue("siv@example.se", body="x" * 2_000_000)
+def test_oversized_email_error_gives_both_sizes(app, emails, tmp_path, clock):
+    emails.queue("siv@example.se", body="x" * 2_000_000)
     with smtp.serving(tmp_path, security="none", data_size_limit=1_000_000) as box:
-        deliver(settings_to(app, box, "none"))
+        deliver_all(build_smtp_settings(app, box, "none"))
 
     assert (
         "2,1 MB med bilagor, och e-postservern tar emot högst 1,0 MB"
-        in next(iter(letters)).last_error
+        in next(iter(emails)).last_error
     )
 
 
@@ -211,45 +207,43 @@ def test_a_letter_that_is_larger_than_the_server_takes_says_both_sizes(
         ("siv@example.se; bo@example.se", ["siv@example.se", "bo@example.se"]),
     ],
 )
-def test_addresses_as_people_write_them_are_reached(app, letters, tmp_path, clock, typed, reached):
-    letters.queue(typed)
+def test_addresses_as_people_write_them_are_reached(app, emails, tmp_path, clock, typed, reached):
+    emails.queue(typed)
     with smtp.serving(tmp_path, security="none") as box:
-        deliver(settings_to(app, box, "none"))
+        deliver_all(build_smtp_settings(app, box, "none"))
 
     assert box.reached == [reached]
-    assert next(iter(letters)).sent_at
+    assert next(iter(emails)).sent_at
 
 
-def test_a_heading_keeps_its_spaces_wherever_its_line_ends(app, letters, tmp_path, clock):
+def test_a_heading_keeps_its_spaces_wherever_its_line_ends(app, emails, tmp_path, clock):
     headings = [f"{'x' * more} skickade protokollet från sammanträdet åter" for more in range(40)]
     for heading in headings:
-        letters.queue("siv@example.se", heading=heading)
+        emails.queue("siv@example.se", heading=heading)
     with smtp.serving(tmp_path, security="none") as box:
-        deliver(settings_to(app, box, "none"))
+        deliver_all(build_smtp_settings(app, box, "none"))
 
     assert [mail["Subject"] for mail in box.received] == headings
 
 
-def test_a_server_without_such_letters_is_not_given_them(app, letters, tmp_path, clock):
-    letters.queue("åsa@example.se", "ingen adress")
+def test_non_ascii_address_fails_without_smtputf8(app, emails, tmp_path, clock):
+    emails.queue("åsa@example.se", "ingen adress")
     with smtp.serving(tmp_path, security="none", enable_SMTPUTF8=False) as box:
-        deliver(settings_to(app, box, "none"))
+        deliver_all(build_smtp_settings(app, box, "none"))
 
-    first, second = letters
+    first, second = emails
     assert "åsa@example.se har å, ä, ö" in first.last_error
     assert "är ingen e-postadress" in second.last_error
     assert first.failed_at
     assert second.failed_at
 
 
-def test_a_letter_cut_off_by_a_stop_before_it_was_given_waits_unharmed(
-    app, letters, tmp_path, clock
-):
+def test_email_interrupted_by_shutdown_stays_queued(app, emails, tmp_path, clock):
     """The server holds the recipient's line; the stop comes from another thread."""
-    letters.queue("siv@example.se")
+    emails.queue("siv@example.se")
     with smtp.serving(tmp_path, security="none") as box:
         box.hold_recipient = threading.Event()
-        settings = settings_to(app, box, "none")
+        settings = build_smtp_settings(app, box, "none")
         mailer = create_mailer(settings)
 
         def stop():
@@ -258,24 +252,24 @@ def test_a_letter_cut_off_by_a_stop_before_it_was_given_waits_unharmed(
 
         stopping = threading.Thread(target=stop)
         stopping.start()
-        deliver(settings, mailer)
+        deliver_all(settings, mailer)
         stopping.join()
         box.hold_recipient.set()
-        (letter,) = letters
-        assert (letter.attempts, letter.last_error, letter.failed_at) == (0, None, None)
-        deliver(settings)
+        (message,) = emails
+        assert (message.attempts, message.last_error, message.failed_at) == (0, None, None)
+        deliver_all(settings)
 
     assert len(box.received) == 1
 
 
-def test_messages_wait_while_the_senders_mailbox_is_full(app, letters, tmp_path, clock):
-    letters.queue("siv@example.se", "bo@example.se")
+def test_messages_wait_while_the_senders_mailbox_is_full(app, emails, tmp_path, clock):
+    emails.queue("siv@example.se", "bo@example.se")
     with smtp.serving(tmp_path, security="none") as box:
         box.answer = "554 5.2.2 mailbox full; STOREDRV.Submission.Exception:QuotaExceededException"
-        deliver(settings_to(app, box, "none"))
-        assert [(row.attempts, row.failed_at) for row in letters] == [(0, None), (0, None)]
+        deliver_all(build_smtp_settings(app, box, "none"))
+        assert [(row.attempts, row.failed_at) for row in emails] == [(0, None), (0, None)]
         box.answer = "250 OK"
         clock.move(minutes=30)
-        deliver(settings_to(app, box, "none"))
+        deliver_all(build_smtp_settings(app, box, "none"))
 
     assert [message["Auto-Submitted"] for message in box.received] == ["auto-generated"] * 2

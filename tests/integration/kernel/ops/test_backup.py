@@ -23,37 +23,37 @@ from app.kernel.ops import backup, backup_database
 from app.kernel.ops.backup import check_last_backup
 from app.kernel.ops.backup_database import BackupError
 from app.meetings.packets.models import PdfCopy
-from tests.conftest import settings_for
+from tests.conftest import build_settings
 from tests.support import processes, tampering
 from tests.support.installations import empty_app, run, store
 
 
 @pytest.mark.slow
-def test_a_backup_comes_back_whole_and_verified(kept, tmp_path, database_kind):
-    taken = run(kept, "backup", tmp_path / "kopia")
-    assert taken.exit_code == 0, taken.output
-    assert "och 10 filer, loggens senaste kontrollsumma" in taken.output
+def test_a_backup_comes_back_whole_and_verified(app_with_files, tmp_path, database_kind):
+    backup_run = run(app_with_files, "backup", tmp_path / "kopia")
+    assert backup_run.exit_code == 0, backup_run.output
+    assert "och 10 filer, loggens senaste kontrollsumma" in backup_run.output
 
-    with empty_app(database_kind, tmp_path) as other:
-        done = run(other, "restore", tmp_path / "kopia", "--verify")
-        assert done.exit_code == 0, done.output
-        assert done.output.strip().endswith("Allt är som det lämnades.")
-        with other.app_context(), db.new_session(read_only=True) as session:
+    with empty_app(database_kind, tmp_path) as target_app:
+        restore_run = run(target_app, "restore", tmp_path / "kopia", "--verify")
+        assert restore_run.exit_code == 0, restore_run.output
+        assert restore_run.output.strip().endswith("Allt är som det lämnades.")
+        with target_app.app_context(), db.new_session(read_only=True) as session:
             assert session.scalar(select(func.count()).select_from(FileVersion)) == 10
             assert audit_chain.get_head(session) is not None
-        again = run(other, "restore", tmp_path / "kopia")
+        again = run(target_app, "restore", tmp_path / "kopia")
         assert again.exit_code == 1
         assert "är inte tom. Ange en tom eller ny databas." in again.output
 
 
 @pytest.mark.slow
 def test_a_backup_taken_while_somebody_writes_has_every_file_of_its_rows(
-    kept, tmp_path, database_kind
+    app_with_files, tmp_path, database_kind
 ):
     stop, written = threading.Event(), []
 
     def write():
-        with kept.app_context():
+        with app_with_files.app_context():
             while not stop.is_set():
                 with db.new_session() as session, db.committing(session):
                     store(session, 1000 + len(written))
@@ -64,19 +64,19 @@ def test_a_backup_taken_while_somebody_writes_has_every_file_of_its_rows(
     try:
         while len(written) < 3:
             time.sleep(0.01)
-        taken = run(kept, "backup", tmp_path / "kopia")
+        backup_run = run(app_with_files, "backup", tmp_path / "kopia")
         reached = len(written)
     finally:
         stop.set()
         writer.join()
-    assert taken.exit_code == 0, taken.output
+    assert backup_run.exit_code == 0, backup_run.output
     assert reached > 3, "nobody wrote meanwhile"
 
-    with empty_app(database_kind, tmp_path) as other:
-        done = run(other, "restore", tmp_path / "kopia", "--verify")
-        assert done.exit_code == 0, done.output
+    with empty_app(database_kind, tmp_path) as target_app:
+        restore_run = run(target_app, "restore", tmp_path / "kopia", "--verify")
+        assert restore_run.exit_code == 0, restore_run.output
         manifest = backup.read_manifest(tmp_path / "kopia")
-        with other.app_context(), db.new_session(read_only=True) as session:
+        with target_app.app_context(), db.new_session(read_only=True) as session:
             rows = session.scalar(select(func.count()).select_from(FileVersion))
             entries = session.scalar(select(func.count()).select_from(AuditEntry))
     assert rows == entries == manifest.rows["file_version"] >= 13
@@ -92,57 +92,59 @@ def back_up_and_die(settings, target, at):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("at", ["_seal", "_digest"])
-def test_a_killed_backup_leaves_no_half_one_and_the_next_clears_up(kept, tmp_path, at):
-    done = processes.run(back_up_and_die, kept.extensions["settings"], tmp_path / "kopia", at)
+def test_a_killed_backup_leaves_no_half_one_and_the_next_clears_up(app_with_files, tmp_path, at):
+    process = processes.run(
+        back_up_and_die, app_with_files.extensions["settings"], tmp_path / "kopia", at
+    )
 
-    assert done.returncode == -signal.SIGKILL
-    (left,) = tmp_path.iterdir()
-    assert left.name.startswith(".kopia-ofardig-")
-    os.utime(left, (0, 0))
-    assert run(kept, "backup", tmp_path / "kopia").exit_code == 0
+    assert process.returncode == -signal.SIGKILL
+    (leftover,) = tmp_path.iterdir()
+    assert leftover.name.startswith(".kopia-ofardig-")
+    os.utime(leftover, (0, 0))
+    assert run(app_with_files, "backup", tmp_path / "kopia").exit_code == 0
     assert [path.name for path in tmp_path.iterdir()] == ["kopia"]
 
 
-def test_a_failing_backup_cleans_up(kept, tmp_path, monkeypatch):
+def test_a_failing_backup_cleans_up(app_with_files, tmp_path, monkeypatch):
     monkeypatch.setattr(backup, "_seal", lambda _connection: 1 / 0)
-    with kept.app_context(), pytest.raises(ZeroDivisionError):
+    with app_with_files.app_context(), pytest.raises(ZeroDivisionError):
         backup.create_backup(
-            db.engine(), kept.extensions["settings"].storage_dir, tmp_path / "kopia"
+            db.engine(), app_with_files.extensions["settings"].storage_dir, tmp_path / "kopia"
         )
 
     assert list(tmp_path.iterdir()) == []
 
 
-def test_a_backup_never_overwrites(kept, tmp_path):
+def test_a_backup_never_overwrites(app_with_files, tmp_path):
     (tmp_path / "kopia").mkdir()
 
-    done = run(kept, "backup", tmp_path / "kopia")
+    done = run(app_with_files, "backup", tmp_path / "kopia")
 
     assert done.exit_code == 1
     assert "finns redan. Ange en plats som inte finns." in done.output
 
 
-def test_a_damaged_file_is_copied_and_told(kept, db_session, tmp_path):
+def test_damaged_file_is_copied_and_reported(app_with_files, db_session, tmp_path):
     sha256 = db_session.scalars(select(FileVersion.sha256)).first()
     tampering.change_a_byte(sha256)
     db_session.commit()
 
-    done = run(kept, "backup", tmp_path / "kopia")
+    backup_run = run(app_with_files, "backup", tmp_path / "kopia")
 
-    assert done.exit_code == 1
-    assert f"Filen {sha256} är skadad" in done.output
+    assert backup_run.exit_code == 1
+    assert f"Filen {sha256} är skadad" in backup_run.output
     assert backup.find_damage(tmp_path / "kopia", backup.read_manifest(tmp_path / "kopia")) == []
 
 
-def test_a_missing_client_program_is_told_in_a_sentence(monkeypatch):
+def test_missing_pg_dump_gives_a_clear_error(monkeypatch):
     monkeypatch.setenv("PATH", "")
     with pytest.raises(BackupError, match=r"pg_dump saknas i version 99 .*postgresql-client-99"):
         backup_database.find_programs("pg_dump", 99)
 
 
-def test_files_half_written_are_left_out(kept, tmp_path):
-    with kept.app_context():
-        folder = Path(kept.extensions["settings"].storage_dir)
+def test_files_half_written_are_left_out(app_with_files, tmp_path):
+    with app_with_files.app_context():
+        folder = Path(app_with_files.extensions["settings"].storage_dir)
         (folder / "ab").mkdir(exist_ok=True)
         (folder / "ab" / "tmp123").write_bytes(b"halv")
         get_storage().put(b"hel")
@@ -153,30 +155,30 @@ def test_files_half_written_are_left_out(kept, tmp_path):
     assert "tmp123" not in names
 
 
-def lose(app, sha256):
+def delete_stored_file(app, sha256):
     path = path_for(app.extensions["settings"].storage_dir, sha256)
     path.unlink()
 
 
-def test_a_file_that_a_row_names_and_nobody_has_is_told_by_its_name(kept, db_session, tmp_path):
+def test_missing_file_stops_the_backup_and_is_named(app_with_files, db_session, tmp_path):
     lost = db_session.scalars(select(FileVersion).where(FileVersion.filename == "bilaga-3.txt"))
     sha256 = lost.one().sha256
     db_session.commit()
-    lose(kept, sha256)
+    delete_stored_file(app_with_files, sha256)
 
-    refused = run(kept, "backup", tmp_path / "kopia")
+    refused = run(app_with_files, "backup", tmp_path / "kopia")
     assert refused.exit_code == 1
     assert f"bilaga-3.txt ({sha256})" in refused.output
     assert "Är KLUBBA_FILES rätt?" in refused.output
     assert list(tmp_path.iterdir()) == []
 
-    taken = run(kept, "backup", tmp_path / "kopia", "--allow-missing")
-    assert taken.exit_code == 0, taken.output
+    backup_run = run(app_with_files, "backup", tmp_path / "kopia", "--allow-missing")
+    assert backup_run.exit_code == 0, backup_run.output
     assert backup.read_manifest(tmp_path / "kopia").missing == [sha256]
 
 
 @pytest.mark.parametrize("of", ["a copy", "a letter"])
-def test_the_files_of_every_marked_column_are_looked_for(kept, db_session, tmp_path, of):
+def test_the_files_of_every_marked_column_are_looked_for(app_with_files, db_session, tmp_path, of):
     if of == "a copy":
         db_session.add(PdfCopy(source_sha256="a" * 64, pdf_sha256="b" * 64))
     else:
@@ -192,15 +194,15 @@ def test_the_files_of_every_marked_column_are_looked_for(kept, db_session, tmp_p
         )
     db_session.commit()
 
-    refused = run(kept, "backup", tmp_path / "kopia")
+    refused = run(app_with_files, "backup", tmp_path / "kopia")
 
     assert refused.exit_code == 1
     assert "1 filer som databasen nämner" in refused.output
     assert f"({'b' * 64})" in refused.output
 
 
-def test_an_installation_without_database_is_told_and_none_is_made(tmp_path):
-    other = create_app(settings_for(f"sqlite:///{tmp_path / 'fel.sqlite3'}", tmp_path))
+def test_missing_database_is_reported_and_not_created(tmp_path):
+    other = create_app(build_settings(f"sqlite:///{tmp_path / 'fel.sqlite3'}", tmp_path))
 
     refused = run(other, "backup", tmp_path / "kopia")
 
@@ -210,7 +212,7 @@ def test_an_installation_without_database_is_told_and_none_is_made(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("given", "told"),
+    ("set_variables", "expected_output"),
     [
         ((), "VARNING: DATABASE_URL och KLUBBA_FILES saknas i miljön."),
         (("DATABASE_URL",), "VARNING: KLUBBA_FILES saknas i miljön."),
@@ -218,20 +220,22 @@ def test_an_installation_without_database_is_told_and_none_is_made(tmp_path):
         (("KLUBBA_HOME",), "Säkerhetskopian ligger i"),
     ],
 )
-def test_a_backup_says_what_it_copies_when_the_environment_does_not(kept, tmp_path, given, told):
-    settings = replace(kept.extensions["settings"], given=frozenset(given))
+def test_backup_warns_when_its_sources_are_not_configured(
+    app_with_files, tmp_path, set_variables, expected_output
+):
+    settings = replace(app_with_files.extensions["settings"], given=frozenset(set_variables))
     started_by_a_timer = create_app(settings)
 
-    taken = run(started_by_a_timer, "backup", tmp_path / "kopia")
+    backup_run = run(started_by_a_timer, "backup", tmp_path / "kopia")
     started_by_a_timer.extensions["engine"].dispose()
 
-    assert taken.output.startswith(told)
+    assert backup_run.output.startswith(expected_output)
 
 
-def test_what_a_disk_refuses_with_is_told_and_nothing_half_is_left(kept, tmp_path):
+def test_disk_error_is_reported_and_leaves_no_partial_backup(app_with_files, tmp_path):
     (tmp_path / "fil").write_text("ingen mapp")
 
-    refused = run(kept, "backup", tmp_path / "fil" / "kopia")
+    refused = run(app_with_files, "backup", tmp_path / "fil" / "kopia")
 
     assert refused.exit_code == 1
     assert "blev inte av" in refused.output
@@ -239,8 +243,8 @@ def test_what_a_disk_refuses_with_is_told_and_nothing_half_is_left(kept, tmp_pat
     assert [path.name for path in tmp_path.iterdir()] == ["fil"]
 
 
-def test_a_backup_is_for_its_owner_only(kept, tmp_path):
-    run(kept, "backup", tmp_path / "kopia")
+def test_a_backup_is_for_its_owner_only(app_with_files, tmp_path):
+    run(app_with_files, "backup", tmp_path / "kopia")
 
     modes = {
         path.stat().st_mode & 0o777
@@ -249,17 +253,17 @@ def test_a_backup_is_for_its_owner_only(kept, tmp_path):
     assert modes == {0o700, 0o600}
 
 
-def test_the_installation_knows_how_old_its_newest_backup_is(kept, tmp_path, clock):
-    def told():
-        with kept.app_context():
+def test_the_installation_knows_how_old_its_newest_backup_is(app_with_files, tmp_path, clock):
+    def read_backup_health():
+        with app_with_files.app_context():
             (condition,) = check_last_backup()
         return condition.state, condition.sentence
 
-    assert told() == (HealthState.OK, "Ingen har tagits med .venv/bin/klubba backup.")
-    run(kept, "backup", tmp_path / "kopia")
-    assert told() == (
+    assert read_backup_health() == (HealthState.OK, "Ingen har tagits med .venv/bin/klubba backup.")
+    run(app_with_files, "backup", tmp_path / "kopia")
+    assert read_backup_health() == (
         HealthState.OK,
         f"Den senaste togs 2017-02-15 kl. 12.00 och ligger i {tmp_path / 'kopia'}.",
     )
     clock.move(days=3)
-    assert told()[0] is HealthState.WARNING
+    assert read_backup_health()[0] is HealthState.WARNING

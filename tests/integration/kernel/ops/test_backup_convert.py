@@ -18,23 +18,23 @@ from tests.support.schema_dump import dump
 pytestmark = pytest.mark.slow
 
 
-def address(app):
+def get_database_url(app):
     return app.extensions["engine"].url.render_as_string(hide_password=False)
 
 
 @pytest.fixture
-def numbered(kept):
+def stamped_app(app_with_files):
     """Return the app with its schema stamped at the latest migration."""
-    command.stamp(alembic_config(address(kept)), "head")
-    return kept
+    command.stamp(alembic_config(get_database_url(app_with_files)), "head")
+    return app_with_files
 
 
 @pytest.fixture(params=[pytest.param("moved", marks=pytest.mark.postgres)])
-def other(database_kind, tmp_path):
+def target_app(database_kind, tmp_path):
     """An empty installation on the other kind of database, so both are needed."""
     kind = {"sqlite": "postgresql", "postgresql": "sqlite"}[database_kind]
-    with empty_app(kind, tmp_path) as made:
-        yield made
+    with empty_app(kind, tmp_path) as app:
+        yield app
 
 
 def schema_of(app):
@@ -42,28 +42,30 @@ def schema_of(app):
         return dump(connection)
 
 
-def test_every_row_comes_over_into_the_whole_schema_and_the_new_database_goes_on(numbered, other):
-    backup.upgrade_schema(other.extensions["engine"])
-    migrated = schema_of(other)
-    other.extensions["engine"].dispose()  # a SQLite file is replaced
-    with numbered.app_context(), db.new_session() as session:
-        letter = {"heading": "Samråd", "subject_type": "x", "subject_id": 1}
-        queue_mail(session, recipient="siv@example.se", body=f"/samrad/{'k' * 43}", **letter)
+def test_db_copy_transfers_all_rows_and_leaves_a_working_database(stamped_app, target_app):
+    backup.upgrade_schema(target_app.extensions["engine"])
+    migrated = schema_of(target_app)
+    target_app.extensions["engine"].dispose()  # a SQLite file is replaced
+    with stamped_app.app_context(), db.new_session() as session:
+        email_fields = {"heading": "Samråd", "subject_type": "x", "subject_id": 1}
+        queue_mail(session, recipient="siv@example.se", body=f"/samrad/{'k' * 43}", **email_fields)
         session.commit()
 
-    moved = run(numbered, "db", "copy", f"{address(other)} ")
+    copy_run = run(stamped_app, "db", "copy", f"{get_database_url(target_app)} ")
 
-    assert moved.exit_code == 0, moved.output
-    assert "är lika i båda." in moved.output
-    assert "Allt är som det lämnades." in moved.output
-    assert schema_of(other) == migrated
-    engines = [app.extensions["engine"] for app in (numbered, other)]
+    assert copy_run.exit_code == 0, copy_run.output
+    assert "är lika i båda." in copy_run.output
+    assert "Allt är som det lämnades." in copy_run.output
+    assert schema_of(target_app) == migrated
+    engines = [app.extensions["engine"] for app in (stamped_app, target_app)]
     assert backup_convert.fingerprint_tables(engines[0]) == backup_convert.fingerprint_tables(
         engines[1]
     )
-    with other.app_context(), db.new_session() as session:
+    with target_app.app_context(), db.new_session() as session:
         assert not [
-            one for one in session.scalars(text("SELECT body FROM outbox_message")) if "kkk" in one
+            body
+            for body in session.scalars(text("SELECT body FROM outbox_message"))
+            if "kkk" in body
         ]
         store(session, 11)  # the series of numbers go on where they were
         session.commit()
@@ -73,7 +75,7 @@ def test_every_row_comes_over_into_the_whole_schema_and_the_new_database_goes_on
 
 
 def test_what_is_written_meanwhile_is_noticed_and_it_can_be_done_again(
-    numbered, other, monkeypatch
+    stamped_app, target_app, monkeypatch
 ):
     copied = backup_convert._copy
 
@@ -86,33 +88,35 @@ def test_what_is_written_meanwhile_is_noticed_and_it_can_be_done_again(
 
     with monkeypatch.context() as busy:
         busy.setattr(backup_convert, "_copy", slowly)
-        refused = run(numbered, "db", "copy", address(other))
+        refused = run(stamped_app, "db", "copy", get_database_url(target_app))
     assert refused.exit_code == 1
     assert "Databaserna är inte lika: " in refused.output
     assert "file_version" in refused.output
 
-    assert run(numbered, "db", "copy", address(other)).exit_code == 0
-    again = run(numbered, "db", "copy", address(other))
+    assert run(stamped_app, "db", "copy", get_database_url(target_app)).exit_code == 0
+    again = run(stamped_app, "db", "copy", get_database_url(target_app))
     assert again.exit_code == 1
     assert "är inte tom" in again.output
 
 
-def test_a_backup_of_sqlite_is_put_back_in_postgresql(numbered, other, tmp_path, database_kind):
-    run(numbered, "backup", tmp_path / "kopia")
+def test_sqlite_backup_can_be_restored_to_postgresql(
+    stamped_app, target_app, tmp_path, database_kind
+):
+    run(stamped_app, "backup", tmp_path / "kopia")
 
-    done = run(other, "restore", tmp_path / "kopia", "--verify")
+    restore_run = run(target_app, "restore", tmp_path / "kopia", "--verify")
 
     if database_kind == "sqlite":
-        assert done.exit_code == 0, done.output
+        assert restore_run.exit_code == 0, restore_run.output
         assert backup.read_manifest(tmp_path / "kopia").rows["file_version"] == 10
     else:
-        assert done.exit_code == 1
-        assert "klubba db copy." in done.output
+        assert restore_run.exit_code == 1
+        assert "klubba db copy." in restore_run.output
         assert not (tmp_path / "restored" / "files").exists()
 
 
-def test_an_address_of_no_known_database_is_refused(numbered):
-    refused = run(numbered, "db", "copy", "mysql://localhost/klubba")
+def test_an_address_of_no_known_database_is_refused(stamped_app):
+    refused = run(stamped_app, "db", "copy", "mysql://localhost/klubba")
 
     assert refused.exit_code == 1
     assert "DATABASE_URL" in refused.output

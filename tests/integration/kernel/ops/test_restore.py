@@ -18,8 +18,8 @@ from tests.support.installations import empty_app, run
 from tests.support.second_factor import enrol
 
 
-def test_a_damaged_backup_is_not_put_back(kept, tmp_path, database_kind):
-    run(kept, "backup", tmp_path / "kopia")
+def test_damaged_backup_is_not_restored(app_with_files, tmp_path, database_kind):
+    run(app_with_files, "backup", tmp_path / "kopia")
     manifest = backup.read_manifest(tmp_path / "kopia")
     with (tmp_path / "kopia" / manifest.database).open("ab") as file:
         file.write(b"x")
@@ -27,13 +27,13 @@ def test_a_damaged_backup_is_not_put_back(kept, tmp_path, database_kind):
     (tmp_path / "kopia" / "files" / gone[:2] / gone).unlink()
     (tmp_path / "kopia" / "files" / changed[:2] / changed).write_bytes(b"annat")
 
-    with empty_app(database_kind, tmp_path) as other:
-        done = run(other, "restore", tmp_path / "kopia")
+    with empty_app(database_kind, tmp_path) as target_app:
+        restore_run = run(target_app, "restore", tmp_path / "kopia")
 
-    assert done.exit_code == 1
-    assert "Databasen i säkerhetskopian är skadad." in done.output
-    assert f"Filen {gone} saknas i säkerhetskopian." in done.output
-    assert f"Filen {changed} i säkerhetskopian är skadad." in done.output
+    assert restore_run.exit_code == 1
+    assert "Databasen i säkerhetskopian är skadad." in restore_run.output
+    assert f"Filen {gone} saknas i säkerhetskopian." in restore_run.output
+    assert f"Filen {changed} i säkerhetskopian är skadad." in restore_run.output
     assert not (tmp_path / "restored" / "files").exists()
 
 
@@ -45,8 +45,8 @@ def test_what_is_no_backup_is_refused(tmp_path):
         backup.read_manifest(tmp_path)
 
 
-def test_a_backup_of_another_format_is_refused(kept, tmp_path):
-    run(kept, "backup", tmp_path / "kopia")
+def test_a_backup_of_another_format_is_refused(app_with_files, tmp_path):
+    run(app_with_files, "backup", tmp_path / "kopia")
     path = tmp_path / "kopia" / "manifest.json"
     path.write_text(json.dumps({**json.loads(path.read_text()), "format": 2}))
 
@@ -56,11 +56,11 @@ def test_a_backup_of_another_format_is_refused(kept, tmp_path):
 
 @pytest.mark.slow
 def test_a_restored_copy_that_was_tampered_with_before_the_backup_says_so(
-    kept, db_session, tmp_path, database_kind
+    app_with_files, db_session, tmp_path, database_kind
 ):
     tampering.execute(db_session, "UPDATE audit_entry SET sentence = 'annat'")
     db_session.commit()
-    run(kept, "backup", tmp_path / "kopia")
+    run(app_with_files, "backup", tmp_path / "kopia")
 
     with empty_app(database_kind, tmp_path) as other:
         done = run(other, "restore", tmp_path / "kopia", "--verify")
@@ -69,8 +69,10 @@ def test_a_restored_copy_that_was_tampered_with_before_the_backup_says_so(
     assert "FEL audit_entry " in done.output
 
 
-def test_a_restoring_that_was_cut_off_can_be_run_again(kept, tmp_path, database_kind, monkeypatch):
-    run(kept, "backup", tmp_path / "kopia")
+def test_a_restoring_that_was_cut_off_can_be_run_again(
+    app_with_files, tmp_path, database_kind, monkeypatch
+):
+    run(app_with_files, "backup", tmp_path / "kopia")
 
     with empty_app(database_kind, tmp_path) as other:
         with monkeypatch.context() as broken:
@@ -84,8 +86,10 @@ def test_a_restoring_that_was_cut_off_can_be_run_again(kept, tmp_path, database_
         assert done.exit_code == 0, done.output
 
 
-def test_files_of_others_are_never_mixed_with_those_of_a_backup(kept, tmp_path, database_kind):
-    run(kept, "backup", tmp_path / "kopia")
+def test_files_of_others_are_never_mixed_with_those_of_a_backup(
+    app_with_files, tmp_path, database_kind
+):
+    run(app_with_files, "backup", tmp_path / "kopia")
 
     with empty_app(database_kind, tmp_path) as other:
         with other.app_context():
@@ -96,22 +100,24 @@ def test_files_of_others_are_never_mixed_with_those_of_a_backup(kept, tmp_path, 
     assert "Det finns redan filer" in refused.output
 
 
-def test_a_database_that_is_only_migrated_is_empty(kept, tmp_path, database_kind):
-    run(kept, "backup", tmp_path / "kopia")
+def test_a_database_that_is_only_migrated_is_empty(app_with_files, tmp_path, database_kind):
+    run(app_with_files, "backup", tmp_path / "kopia")
 
-    with empty_app(database_kind, tmp_path) as other:
-        assert run(other, "db", "upgrade").exit_code == 0
-        done = run(other, "restore", tmp_path / "kopia", "--verify")
+    with empty_app(database_kind, tmp_path) as target_app:
+        assert run(target_app, "db", "upgrade").exit_code == 0
+        restore_run = run(target_app, "restore", tmp_path / "kopia", "--verify")
 
-    assert done.exit_code == 0, done.output
+    assert restore_run.exit_code == 0, restore_run.output
 
 
-def test_word_templates_of_the_office_come_back(kept, tmp_path, database_kind, monkeypatch):
+def test_word_templates_of_the_office_come_back(
+    app_with_files, tmp_path, database_kind, monkeypatch
+):
     template = tmp_path / "old" / "docs_templates" / "minutes" / "protokoll.docx"
     template.parent.mkdir(parents=True)
     template.write_bytes(b"restyled")
     monkeypatch.setenv("KLUBBA_HOME", str(tmp_path / "old"))
-    run(kept, "backup", tmp_path / "kopia")
+    run(app_with_files, "backup", tmp_path / "kopia")
 
     monkeypatch.setenv("KLUBBA_HOME", str(tmp_path / "new"))
     with empty_app(database_kind, tmp_path) as other:
@@ -122,24 +128,24 @@ def test_word_templates_of_the_office_come_back(kept, tmp_path, database_kind, m
 
 
 @pytest.mark.sqlite_only
-def test_verify_says_when_the_secret_is_another(kept, db_session, tmp_path, database_kind):
+def test_verify_reports_a_different_secret_key(app_with_files, db_session, tmp_path, database_kind):
     person = people.create_person(db_session, "Bo Berg", email="bo@alvbygden.example")
     enrol(db_session, people.create_login(db_session, person))
     mail = {"recipient": person.email, "heading": "Inbjudan", "subject_type": "x", "subject_id": 1}
     outbox.queue_mail(db_session, body=f"https://klubba.example/{'a' * 43}", **mail)
     db_session.commit()
-    run(kept, "backup", tmp_path / "kopia")
+    run(app_with_files, "backup", tmp_path / "kopia")
 
-    with empty_app(database_kind, tmp_path) as other:
-        settings = other.extensions["settings"]
-        other.extensions["settings"] = replace(settings, secret_key="en annan hemlighet")
-        done = run(other, "restore", tmp_path / "kopia", "--verify")
-        other.extensions["settings"] = settings
-        with other.app_context():
+    with empty_app(database_kind, tmp_path) as target_app:
+        settings = target_app.extensions["settings"]
+        target_app.extensions["settings"] = replace(settings, secret_key="en annan hemlighet")
+        restore_run = run(target_app, "restore", tmp_path / "kopia", "--verify")
+        target_app.extensions["settings"] = settings
+        with target_app.app_context():
             assert secret_check.list_problems() == []
 
-    assert done.exit_code == 0
-    assert re.findall(r"^STOPP +(\S+):", done.output, re.MULTILINE) == [
+    assert restore_run.exit_code == 0
+    assert re.findall(r"^STOPP +(\S+):", restore_run.output, re.MULTILINE) == [
         "Kodappar",
         "E-post",
     ]

@@ -76,14 +76,16 @@ def read_files(app):
 
 
 @pytest.mark.sqlite_only  # tests/server/test_nodes.py restores and backs up on PostgreSQL
-def test_an_association_moves_from_disk_to_s3_and_back(kept, tmp_path, database_kind, monkeypatch):
-    assert run(kept, "backup", tmp_path / "from-disk").exit_code == 0
+def test_an_association_moves_from_disk_to_s3_and_back(
+    app_with_files, tmp_path, database_kind, monkeypatch
+):
+    assert run(app_with_files, "backup", tmp_path / "from-disk").exit_code == 0
 
     with empty_app(database_kind, tmp_path / "s3") as on_s3:
         use_bucket(on_s3, s3.create_bucket(versioned=True), monkeypatch)
         restored = run(on_s3, "restore", tmp_path / "from-disk", "--verify")
         assert restored.exit_code == 0, restored.output
-        assert read_files(on_s3) == read_files(kept)
+        assert read_files(on_s3) == read_files(app_with_files)
         assert list((tmp_path / "s3").glob("**/files/??")) == []
         with on_s3.app_context(), db.new_transaction() as session:
             store(session, 11)
@@ -191,7 +193,7 @@ def test_check_and_backup_ask_the_bucket(app, link, file, tmp_path):
 
 
 @pytest.mark.sqlite_only
-def test_the_progress_of_an_import_lies_in_the_bucket(link, db_session):
+def test_import_progress_is_stored_in_the_bucket(link, db_session):
     counter = progress.Progress(db_session, 7, 100)
     for _ in range(50):
         counter.advance()

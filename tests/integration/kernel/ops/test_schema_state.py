@@ -22,7 +22,7 @@ FOREIGN = {
 }
 
 
-def change(url: str, *statements: str) -> None:
+def execute_sql(url: str, *statements: str) -> None:
     engine = make_engine(url)
     with engine.begin() as connection:
         for statement in statements:
@@ -30,11 +30,11 @@ def change(url: str, *statements: str) -> None:
     engine.dispose()
 
 
-def numbered(number: str) -> tuple[str, ...]:
+def build_stamp_statements(revision: str) -> tuple[str, ...]:
     """Return SQL that stamps the database with a migration revision."""
     return (
         "CREATE TABLE IF NOT EXISTS alembic_version (version_num VARCHAR(32) NOT NULL PRIMARY KEY)",
-        f"INSERT INTO alembic_version VALUES ('{number}')",
+        f"INSERT INTO alembic_version VALUES ('{revision}')",
     )
 
 
@@ -51,19 +51,19 @@ def test_what_differs_is_named(app, statement: str):
         assert FOREIGN[statement] in fault.sentence
 
 
-def test_a_lost_guard_another_list_and_an_open_column_are_named(app):
+def test_missing_trigger_changed_check_and_nullable_column_are_reported(app):
     engine = app.extensions["engine"]
     postgresql = engine.dialect.name == "postgresql"
     with engine.connect() as connection:
         on_table = " ON audit_entry" if postgresql else ""
         connection.execute(text(f"DROP TRIGGER audit_entry_no_delete{on_table}"))
-        wanted = ["spärren audit_entry_no_delete saknas"]
+        expected_phrases = ["spärren audit_entry_no_delete saknas"]
         if postgresql:
             connection.execute(
                 text("ALTER TABLE member_organisation ALTER COLUMN position DROP NOT NULL")
             )
             connection.execute(text("ALTER TABLE member_organisation ADD CHECK (name <> 'other')"))
-            wanted += [
+            expected_phrases += [
                 "member_organisation.position får vara tom",
                 "tabellen member_organisation tillåter andra värden",
             ]
@@ -71,7 +71,7 @@ def test_a_lost_guard_another_list_and_an_open_column_are_named(app):
         fault = schema.compare_with_models(connection)
 
         assert fault is not None
-        assert [words for words in wanted if words not in fault.sentence] == []
+        assert [words for words in expected_phrases if words not in fault.sentence] == []
 
 
 @pytest.fixture
@@ -88,38 +88,38 @@ def run(tmp_path: Path):
 
 
 @pytest.mark.parametrize(
-    ("changes", "said"),
+    ("changes", "expected_error"),
     [
         (["ALTER TABLE counter RENAME TO counted"], "tabellen counter saknas"),
         (["UPDATE alembic_version SET version_num = '900'"], "har schema 900"),
     ],
 )
-def test_nothing_starts_on_a_database_that_is_another(run, changes: list[str], said: str):
+def test_nothing_starts_on_a_mismatched_schema(run, changes: list[str], expected_error: str):
     url, start = run
-    change(url, *changes)
+    execute_sql(url, *changes)
 
     for command in (["db", "upgrade"], ["worker"], ["web"]):
-        done = start(*command)
+        process = start(*command)
 
-        assert done.returncode != 0, command
-        assert said in done.stderr, command
+        assert process.returncode != 0, command
+        assert expected_error in process.stderr, command
 
 
-def said(app) -> list[tuple[HealthState, str]]:
+def read_schema_health(app) -> list[tuple[HealthState, str]]:
     """Return the state and message of each schema health result."""
     with app.app_context():
-        return [(found.state, found.sentence) for found in schema.check_health()]
+        return [(check.state, check.sentence) for check in schema.check_health()]
 
 
-def test_the_health_page_tells_of_a_database_that_is_behind_or_ahead(make_app):
+def test_health_page_reports_a_schema_mismatch(make_app):
     app = make_app()
     client = app.test_client()
     assert client.get("/halsa").status_code == 200
-    assert [state for state, _ in said(app)] == [HealthState.OK]
+    assert [state for state, _ in read_schema_health(app)] == [HealthState.OK]
 
-    change(app.extensions["settings"].database_url, *numbered("900"))
+    execute_sql(app.extensions["settings"].database_url, *build_stamp_statements("900"))
 
     assert client.get("/halsa").status_code == 503
-    ((state, sentence),) = said(app)
+    ((state, sentence),) = read_schema_health(app)
     assert state is HealthState.STOPPED
     assert "har schema 900" in sentence

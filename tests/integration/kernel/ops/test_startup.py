@@ -17,7 +17,7 @@ FAULTS = {"SECRET_KEY", "DATABASE_URL", "KLUBBA_FILES", "KLUBBA_URL"}
 
 
 @pytest.fixture
-def good(shared_database, tmp_path):
+def valid_env(shared_database, tmp_path):
     """Settings that a new installation starts with."""
     shared_database.clean()
     return {
@@ -30,7 +30,7 @@ def good(shared_database, tmp_path):
     }
 
 
-def started(environment, command=None):
+def start_app(environment, command=None):
     """Start a program with this environment, as a web server or by a command."""
     app = Flask("klubba")
     app.extensions["settings"] = Settings.from_env(environment)
@@ -42,15 +42,15 @@ def started(environment, command=None):
     return app
 
 
-def named(environment):
-    return {fault.name for fault in startup.find_problems(Settings.from_env(environment))}
+def find_problem_names(environment):
+    return {problem.name for problem in startup.find_problems(Settings.from_env(environment))}
 
 
-def test_a_new_installation_starts_and_prints_the_code_that_the_set_up_asks_for(good, caplog):
-    started(good)
+def test_a_new_installation_starts_and_prints_the_code_that_the_set_up_asks_for(valid_env, caplog):
+    start_app(valid_env)
 
     (line,) = caplog.messages
-    assert startup.set_up_code(good["SECRET_KEY"]) in line
+    assert startup.set_up_code(valid_env["SECRET_KEY"]) in line
     assert "https://klubba.example" in line
 
 
@@ -64,27 +64,31 @@ def test_a_new_installation_starts_and_prints_the_code_that_the_set_up_asks_for(
         ("KLUBBA_FILES", None),
     ],
 )
-def test_a_new_installation_is_refused_with_the_name_and_what_to_write(good, name, value):
-    environment = {k: v for k, v in {**good, name: value}.items() if v is not None}
+def test_a_new_installation_is_refused_with_the_name_and_what_to_write(valid_env, name, value):
+    environment = {k: v for k, v in {**valid_env, name: value}.items() if v is not None}
     with pytest.raises(SettingsError, match=f"(?s){name}.*Skriv {name}=") as refused:
-        started(environment)
+        start_app(environment)
     assert isinstance(refused.value, RuntimeError)  # gunicorn prints the sentence alone
 
 
-def test_every_fault_is_told_at_once_with_what_may_be_misspelt(good):
-    few = {"KLUBBA_ENV": "prod", "SECRET_KEY": "kort", "DATABASE_URL": good["DATABASE_URL"]}
+def test_all_problems_and_likely_misspellings_are_reported_together(valid_env):
+    incomplete_env = {
+        "KLUBBA_ENV": "prod",
+        "SECRET_KEY": "kort",
+        "DATABASE_URL": valid_env["DATABASE_URL"],
+    }
     with pytest.raises(SettingsError) as refused:
-        started({**few, "KLUBBA_FILE": "/srv"})
+        start_app({**incomplete_env, "KLUBBA_FILE": "/srv"})
 
-    for words in ("SECRET_KEY", "KLUBBA_FILES saknas", "KLUBBA_URL saknas", "Menas KLUBBA_FILES?"):
-        assert words in str(refused.value)
+    for phrase in ("SECRET_KEY", "KLUBBA_FILES saknas", "KLUBBA_URL saknas", "Menas KLUBBA_FILES?"):
+        assert phrase in str(refused.value)
 
 
-def test_a_misspelt_place_of_the_database_begins_no_other_installation(good, tmp_path):
-    url = good.pop("DATABASE_URL")
+def test_a_misspelt_place_of_the_database_begins_no_other_installation(valid_env, tmp_path):
+    url = valid_env.pop("DATABASE_URL")
 
     with pytest.raises(SettingsError, match=r"Menas DATABASE_URL\?"):
-        started({**good, "KLUBBA_HOME": str(tmp_path), "DATABAS_URL": url})
+        start_app({**valid_env, "KLUBBA_HOME": str(tmp_path), "DATABAS_URL": url})
 
 
 def test_a_missing_secret_hides_no_other_fault():
@@ -97,82 +101,90 @@ def test_a_missing_secret_hides_no_other_fault():
         startup.load_settings({"KLUBBA_ENV": "production", "SMTP_PORT": "post"})
 
 
-def test_an_installation_that_has_data_starts_and_is_warned(good, app, db_session, caplog):
+def test_an_installation_that_has_data_starts_and_is_warned(valid_env, app, db_session, caplog):
     people.make_association(db_session)
     db_session.commit()
-    started({"KLUBBA_ENV": "prod", "SECRET_KEY": "kort", "DATABASE_URL": good["DATABASE_URL"]})
+    start_app(
+        {"KLUBBA_ENV": "prod", "SECRET_KEY": "kort", "DATABASE_URL": valid_env["DATABASE_URL"]}
+    )
 
-    told = "\n".join(caplog.messages)
-    assert "KLUBBA_URL saknas" in told
-    assert "SECRET_KEY" in told
-    assert "koden" not in told
+    log_text = "\n".join(caplog.messages)
+    assert "KLUBBA_URL saknas" in log_text
+    assert "SECRET_KEY" in log_text
+    assert "koden" not in log_text
 
 
-def test_a_database_that_does_not_answer_is_never_taken_for_a_new_installation(good, tmp_path):
+def test_a_database_that_does_not_answer_is_never_taken_for_a_new_installation(valid_env, tmp_path):
     (tmp_path / "k.sqlite3").write_bytes(b"not a database, and larger than its header" * 9)
-    broken = {**good, "DATABASE_URL": f"sqlite:///{tmp_path}/k.sqlite3", "KLUBBA_URL": ""}
+    broken = {**valid_env, "DATABASE_URL": f"sqlite:///{tmp_path}/k.sqlite3", "KLUBBA_URL": ""}
 
     assert startup.has_association(broken["DATABASE_URL"]) is None
-    started(broken)
+    start_app(broken)
 
 
-def test_a_command_may_prepare_a_new_installation_but_not_among_the_programs_files(good, caplog):
-    started({**good, "KLUBBA_URL": ""}, command="flask")
-    without = {name: value for name, value in good.items() if name != "DATABASE_URL"}
+def test_a_command_may_prepare_a_new_installation_but_not_among_the_programs_files(
+    valid_env, caplog
+):
+    start_app({**valid_env, "KLUBBA_URL": ""}, command="flask")
+    without = {name: value for name, value in valid_env.items() if name != "DATABASE_URL"}
 
     assert caplog.messages == []
     with pytest.raises(SettingsError, match="DATABASE_URL saknas"):
-        started(without, command="flask")
+        start_app(without, command="flask")
     with pytest.raises(SettingsError, match="KLUBBA_URL saknas"):
-        started({**good, "KLUBBA_URL": ""}, command="run")
+        start_app({**valid_env, "KLUBBA_URL": ""}, command="run")
 
 
-def test_letters_from_an_address_that_nobody_can_answer_are_warned_of(good):
-    given = {**good, "SMTP_HOST": "post.klubba.example"}
+def test_missing_or_invalid_mail_from_is_reported(valid_env):
+    env = {**valid_env, "SMTP_HOST": "post.klubba.example"}
 
-    assert named(given) == named({**given, "MAIL_FROM": "klubba"}) == {"MAIL_FROM"}
-    assert named({**given, "MAIL_FROM": "Förbundet <klubba@förbund.example>"}) == set()
+    assert (
+        find_problem_names(env)
+        == find_problem_names({**env, "MAIL_FROM": "klubba"})
+        == {"MAIL_FROM"}
+    )
+    assert find_problem_names({**env, "MAIL_FROM": "Förbundet <klubba@förbund.example>"}) == set()
 
 
 def test_development_needs_nothing_unless_the_address_says_otherwise(tmp_path):
     secret = {"SECRET_KEY": secrets.token_urlsafe(48)}
     public = {**secret, "KLUBBA_URL": "https://klubba.example"}
 
-    assert named(secret) == set()
-    assert named({**secret, "KLUBBA_EVN": "production"}) == {"KLUBBA_EVN"}
-    assert named(public) == {"KLUBBA_ENV"}
-    assert named({**public, "KLUBBA_ENV": "development"}) == set()
-    assert named({**secret, "KLUBBA_ENV": "staging"}) == {"KLUBBA_ENV"}
+    assert find_problem_names(secret) == set()
+    assert find_problem_names({**secret, "KLUBBA_EVN": "production"}) == {"KLUBBA_EVN"}
+    assert find_problem_names(public) == {"KLUBBA_ENV"}
+    assert find_problem_names({**public, "KLUBBA_ENV": "development"}) == set()
+    assert find_problem_names({**secret, "KLUBBA_ENV": "staging"}) == {"KLUBBA_ENV"}
 
 
-def test_the_conditions_say_what_is_missing_and_when_nothing_is(good):
-    def told(environment):
-        with started({**environment, "KLUBBA_X": "1"}, command="flask").app_context():
-            return [(one.state, one.sentence) for one in startup.check_health()]
+def test_health_check_warns_about_proxies_and_unknown_variables(valid_env):
+    def read_health(environment):
+        with start_app({**environment, "KLUBBA_X": "1"}, command="flask").app_context():
+            return [(check.state, check.sentence) for check in startup.check_health()]
 
-    (none, _) = told({**good, "KLUBBA_PROXIES": "0"})
-    del good["KLUBBA_PROXIES"]
-    (proxies, strange) = told(good)
+    (zero_proxies, _) = read_health({**valid_env, "KLUBBA_PROXIES": "0"})
+    del valid_env["KLUBBA_PROXIES"]
+    (proxies, unknown_variable) = read_health(valid_env)
 
-    assert proxies[0] is strange[0] is HealthState.WARNING
-    assert "KLUBBA_PROXIES är 0" in none[1]
+    assert proxies[0] is unknown_variable[0] is HealthState.WARNING
+    assert "KLUBBA_PROXIES är 0" in zero_proxies[1]
     assert "KLUBBA_PROXIES saknas" in proxies[1]
-    assert strange[1] == "KLUBBA_X är ingen inställning."
+    assert unknown_variable[1] == "KLUBBA_X är ingen inställning."
 
 
-def ordered(app, *words):
+def run_command(app, *arguments):
     """Run a command as the framework does it."""
     with app.app_context():
-        return app.test_cli_runner().invoke(args=words)
+        return app.test_cli_runner().invoke(args=arguments)
 
 
 def test_nobody_sets_up_an_association_in_production_without_the_code(make_app):
     app = make_app(production=True, base_url="https://klubba.example")
     client, https = app.test_client(), {"base_url": "https://klubba.example"}
-    kept = client.get("/kom-igang", **https).form()
+    form = client.get("/kom-igang", **https).form()
 
     def send(page, **typed):
-        return client.post(page, data={**kept, **typed}, without_token=True, **https)
+        return client.post(page, data={**form, **typed}, without_token=True, **https)
 
     for page in ("/kom-igang/forbundet", "/kom-igang/du", "/kom-igang/kontrollera"):
         assert client.get(page, **https).location == "/kom-igang"
@@ -181,21 +193,21 @@ def test_nobody_sets_up_an_association_in_production_without_the_code(make_app):
     assert wrong.status_code == 422
     assert "Koden stämmer inte" in wrong.words
 
-    code = ordered(app, "set-up-code").output.split()[-1].strip(".")
+    code = run_command(app, "set-up-code").output.split()[-1].strip(".")
     right = send("/kom-igang", code=f" {code.lower().replace('-', ' ')}")
     assert right.location == "/kom-igang/forbundet"
     assert client.get("/kom-igang/forbundet", **https).heading == "Förbundet"
 
 
 def test_the_command_prints_no_code_that_would_be_of_no_use(make_app):
-    told = ordered(make_app(), "set-up-code")
+    command_run = run_command(make_app(), "set-up-code")
 
-    assert told.exit_code == 1
-    assert "behövs ingen kod" in told.output
+    assert command_run.exit_code == 1
+    assert "behövs ingen kod" in command_run.output
 
 
 def test_the_demonstration_is_not_loaded_in_production_by_mistake(make_app):
-    told = ordered(make_app(production=True), "demo")
+    command_run = run_command(make_app(production=True), "demo")
 
-    assert told.exit_code == 1
-    assert "--in-production" in told.output
+    assert command_run.exit_code == 1
+    assert "--in-production" in command_run.output

@@ -62,29 +62,27 @@ class TestAgenda:
 
         assert agenda.load_agenda(db_session, meeting.id)[4].clauses == tuple(rows.values())
 
-    def test_an_act_on_a_row_that_is_not_there_saves_nothing_strange(
-        self, office, db_session, meeting
-    ):
-        answer = office.post(f"{DAY}/dagordning/nytt", data=ITEM | {"do": "remove:99"})
+    def test_removing_a_nonexistent_clause_row_keeps_the_clauses(self, office, db_session, meeting):
+        response = office.post(f"{DAY}/dagordning/nytt", data=ITEM | {"do": "remove:99"})
 
-        assert answer.status_code == 303
+        assert response.status_code == 303
         assert agenda.load_agenda(db_session, meeting.id)[4].clauses == ("anslå",)
 
-    def test_the_addresses_of_the_former_pages_lead_to_the_agenda(self, office, db_session, seed):
+    def test_legacy_item_urls_redirect_to_the_agenda(self, office, db_session, seed):
         path, sixth = f"{DAY}/dagordning", item_id(db_session, seed, "6")
-        opened = f"{path}?oppen={sixth}#arende-{sixth}"
+        expanded_url = f"{path}?oppen={sixth}#arende-{sixth}"
 
-        assert office.get(f"{path}/{sixth}").location == opened
-        assert office.get(f"{path}/{sixth}/bilagor").location == opened
+        assert office.get(f"{path}/{sixth}").location == expanded_url
+        assert office.get(f"{path}/{sixth}/bilagor").location == expanded_url
         assert office.get(f"{path}/nytt").location == f"{path}#nytt-arende"
-        under = office.get(f"{path}/nytt?under=ovriga")
-        assert under.location == f"{path}?under=ovriga#nytt-arende"
+        sub_item_response = office.get(f"{path}/nytt?under=ovriga")
+        assert sub_item_response.location == f"{path}?under=ovriga#nytt-arende"
 
-    def test_saving_on_the_way_to_the_annexes_opens_the_item(self, office, db_session, meeting):
-        answer = office.post(f"{DAY}/dagordning/nytt", data=ITEM | {"do": "annexes"})
+    def test_annexes_button_saves_and_expands_the_new_item(self, office, db_session, meeting):
+        response = office.post(f"{DAY}/dagordning/nytt", data=ITEM | {"do": "annexes"})
 
-        added = item_id(db_session, meeting, "5")
-        assert answer.location == f"{DAY}/dagordning?oppen={added}#arende-{added}"
+        new_item_id = item_id(db_session, meeting, "5")
+        assert response.location == f"{DAY}/dagordning?oppen={new_item_id}#arende-{new_item_id}"
 
     def test_an_item_can_point_at_open_matters_but_not_at_a_meetings_own_case(
         self, office, db_session, director, seed
@@ -93,18 +91,20 @@ class TestAgenda:
         register.close_case(db_session, actor=director, case_id=sixth.case_id)
         path = f"{DAY}/dagordning"
 
-        def offered(address):
+        def list_case_options(url):
             return [
                 option.get("value")
-                for select in open_item(office, address).tree.iterfind(".//*[@name='case_id']")
+                for select in open_item(office, url).tree.iterfind(".//*[@name='case_id']")
                 for option in select.iter("option")
             ]
 
-        for_first = offered(f"{path}/{item_id(db_session, seed, '1')}")
+        for_first = list_case_options(f"{path}/{item_id(db_session, seed, '1')}")
         assert "0" in for_first
         assert str(seed.case_id) not in for_first
         assert str(sixth.case_id) not in for_first
-        assert str(sixth.case_id) in offered(f"{path}/{sixth.id}"), "it stays where it was chosen"
+        assert str(sixth.case_id) in list_case_options(f"{path}/{sixth.id}"), (
+            "it stays where it was chosen"
+        )
 
     def test_autosave_gets_the_version_that_the_next_save_builds_on(self, office, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
@@ -129,15 +129,15 @@ class TestAgenda:
 
         assert stale.status_code == 409
 
-    def test_autosave_saves_what_is_right_beside_what_is_wrong(self, office, db_session, seed):
+    def test_autosave_saves_valid_fields_and_reports_invalid_ones(self, office, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
-        typed = {"heading": "", "background": "Ett", "planned_minutes": "0", "presenter": "Ada"}
+        fields = {"heading": "", "background": "Ett", "planned_minutes": "0", "presenter": "Ada"}
 
-        answer = office.post(
-            path, data=item_form(office, path) | typed, headers={"Accept": "application/json"}
+        response = office.post(
+            path, data=item_form(office, path) | fields, headers={"Accept": "application/json"}
         )
 
-        assert [(one["name"], one["label"]) for one in answer.json["wrong"]] == [
+        assert [(error["name"], error["label"]) for error in response.json["wrong"]] == [
             ("heading", "Rubrik"),
             ("planned_minutes", "Beräknad tid i minuter"),
         ]
@@ -163,16 +163,18 @@ class TestAgenda:
         assert len(items) == before + 1
         assert [row.background for row in items if row.heading == "Ny lokal"] == ["Därför"]
 
-    def test_two_editors_of_one_item_see_both_texts_and_mine_can_be_saved(
+    def test_edit_conflict_shows_both_texts_and_can_be_resubmitted(
         self, office, as_user, world, db_session, seed
     ):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
-        other = as_user(world.administrator)
-        mine, theirs = item_form(office, path), item_form(other, path)
-        mine["planned_minutes"], theirs["planned_minutes"] = "10", "25"
-        other.post(path, data=theirs | {"background": "Kollegans text", "clauses-0": "avslå"})
+        colleague = as_user(world.administrator)
+        own_form, colleague_form = item_form(office, path), item_form(colleague, path)
+        own_form["planned_minutes"], colleague_form["planned_minutes"] = "10", "25"
+        colleague.post(
+            path, data=colleague_form | {"background": "Kollegans text", "clauses-0": "avslå"}
+        )
 
-        page = office.post(path, data=mine | {"background": "Min text", "do": "save"})
+        page = office.post(path, data=own_form | {"background": "Min text", "do": "save"})
 
         assert page.status_code == 409
         assert "Kollegans text" in page.words
@@ -187,12 +189,12 @@ class TestAgenda:
         events = open_item(office, path).words.rpartition("Händelser")[2]
         assert "Kollegans text" in events
 
-    def test_of_autosaved_texts_those_that_took_anothers_place_are_among_the_events(
+    def test_history_shows_autosaved_texts_that_another_user_overwrote(
         self, office, as_user, world, db_session, seed
     ):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
-        other, json = as_user(world.administrator), {"Accept": "application/json"}
-        for browser, texts in ((office, ["Ett", "Två"]), (other, ["Tre"]), (office, ["Fyra"])):
+        colleague, json = as_user(world.administrator), {"Accept": "application/json"}
+        for browser, texts in ((office, ["Ett", "Två"]), (colleague, ["Tre"]), (office, ["Fyra"])):
             for text in texts:
                 form = item_form(browser, path)
                 browser.post(path, data=form | {"background": text}, headers=json)
@@ -233,13 +235,13 @@ class TestAgenda:
         ]
 
     @pytest.mark.parametrize("do", ["", "up", "up:x", "sideways:1"])
-    def test_a_strange_move_changes_nothing(self, office, db_session, meeting, do):
+    def test_malformed_move_changes_nothing(self, office, db_session, meeting, do):
         before = [item.id for item in agenda.list_item_entities(db_session, meeting.id)]
 
         assert office.post(f"{DAY}/dagordning", data={"do": do}).status_code == 303
         assert [item.id for item in agenda.list_item_entities(db_session, meeting.id)] == before
 
-    def test_an_item_is_removed_after_a_question(self, office, db_session, seed):
+    def test_item_is_removed_after_confirmation(self, office, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '5')}/ta-bort"
         assert "De 3 bilagorna tas också bort" in office.get(path).words
 
@@ -270,18 +272,18 @@ class TestAgenda:
 
 class TestAnnexes:
     def test_files_are_added_read_renamed_and_removed(self, office, db_session, meeting, world):
-        budget = add_item(db_session, actor=None, meeting=meeting, heading="Budget").id
-        path = f"{DAY}/dagordning/{budget}/bilagor"
+        budget_item_id = add_item(db_session, actor=None, meeting=meeting, heading="Budget").id
+        path = f"{DAY}/dagordning/{budget_item_id}/bilagor"
 
         office.post(path, data={"file": (BytesIO(make.PDF), "budget.pdf"), "title": "Budget"})
-        two = MultiDict(
+        two_files = MultiDict(
             [
                 ("file", (BytesIO(make.PDF), "plan.pdf")),
                 ("file", (BytesIO(b"text"), "läs mig.txt")),
                 ("title", "Används inte"),
             ]
         )
-        office.post(path, data=two)
+        office.post(path, data=two_files)
 
         words = open_item(office, path).words
         assert "1 Budget" in words
@@ -293,13 +295,13 @@ class TestAnnexes:
 
         form = office.get(f"{DAY}/bilaga/1/andra").form()
         office.post(f"{DAY}/bilaga/1/andra", data=form | {"title": "Budgetförslag"})
-        asked = office.get(f"{DAY}/bilaga/2/ta-bort").form()
+        removal_form = office.get(f"{DAY}/bilaga/2/ta-bort").form()
         # Each form belongs to the other annex.
-        for page, sent in (("2/andra", form), ("1/ta-bort", asked)):
-            answer = office.post(f"{DAY}/bilaga/{page}", data=sent, follow_redirects=True)
-            assert "Åtgärden utfördes inte" in answer.words
+        for page, stale_form in (("2/andra", form), ("1/ta-bort", removal_form)):
+            response = office.post(f"{DAY}/bilaga/{page}", data=stale_form, follow_redirects=True)
+            assert "Åtgärden utfördes inte" in response.words
         office.post(f"{DAY}/bilaga/1/andra", data=form)
-        office.post(f"{DAY}/bilaga/2/ta-bort", data=asked)
+        office.post(f"{DAY}/bilaga/2/ta-bort", data=removal_form)
         words = open_item(office, path).words
         assert "Budgetförslag" in words
         assert "2 plan" not in words
@@ -318,7 +320,7 @@ class TestAnnexes:
             ("program.exe", b"MZ\x90\x00", "kan inte tas emot"),
         ],
     )
-    def test_a_file_that_is_not_what_it_says_is_refused(
+    def test_unreadable_or_unsafe_file_is_refused(
         self, office, db_session, seed, name, content, sentence
     ):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '9')}/bilagor"
@@ -335,7 +337,7 @@ class TestAnnexes:
         assert sentence in page.words
         assert len(agenda.list_annexes(db_session, seed.id)) == 8, "nothing is half saved"
 
-    def test_no_file_at_all_is_a_sentence(self, office, db_session, seed):
+    def test_upload_without_a_file_shows_an_error(self, office, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '9')}/bilagor"
 
         page = office.post(path, data={"title": "Min titel"})

@@ -24,24 +24,24 @@ from tests.factories import meetings as make
 
 @pytest.fixture
 def add(db_session, director, meeting):
-    def do(heading, **values):
+    def add_agenda_item(heading, **values):
         return add_item(db_session, actor=director, meeting=meeting, heading=heading, **values)
 
-    return do
+    return add_agenda_item
 
 
 @pytest.fixture
 def edit(db_session, director, meeting):
-    def do(item, **values):
+    def edit_agenda_item(item, **values):
         defaults = {"version": item.version_id, "heading": item.heading, "kind": item.kind}
         return edit_item(
             db_session, actor=director, meeting=meeting, item_id=item.id, **{**defaults, **values}
         )
 
-    return do
+    return edit_agenda_item
 
 
-def headings(db_session, meeting):
+def list_headings(db_session, meeting):
     return [f"{i.label} {i.heading}" for i in agenda.load_agenda(db_session, meeting.id)]
 
 
@@ -49,7 +49,7 @@ def test_a_matter_under_other_questions_is_lettered(db_session, meeting, add):
     add("Nationell konferens", subordinate=True)
     add("Nästa möte", subordinate=True)
 
-    assert headings(db_session, meeting)[-3:] == [
+    assert list_headings(db_session, meeting)[-3:] == [
         "6 Övriga frågor",
         "6 a Nationell konferens",
         "6 b Nästa möte",
@@ -64,7 +64,7 @@ def test_new_items_go_before_the_fixed_ones_at_the_end_and_the_first_begins_the_
 
     add("Ansökan")
     assert list(sending.load_history(db_session, meeting).taken) == [MeetingEvent.BEGIN_AGENDA]
-    assert headings(db_session, meeting)[3:] == [
+    assert list_headings(db_session, meeting)[3:] == [
         "4 Val av justerare",
         "5 Budget 2018",
         "6 Ansökan",
@@ -120,7 +120,7 @@ def test_saving_the_same_thing_again_is_no_conflict_even_from_an_old_page(db_ses
     assert item.background == "Nu"
 
 
-def test_two_who_save_the_same_item_are_shown_both_texts(db_session, director, add, edit):
+def test_concurrent_edit_raises_a_conflict_with_both_texts(db_session, director, add, edit):
     item = add("Budget", clauses=["fastställa", "anslå"])
     stale = item.version_id
     edit(item, background="Kollegans text", clauses=["fastställa budgeten", "anslå"])
@@ -149,7 +149,7 @@ def test_a_conflict_with_somebody_unknown_still_shows_the_texts(db_session, meet
     assert (conflict.value.other_person, conflict.value.other_time) == ("", None)
 
 
-def test_what_is_saved_while_writing_stays_out_of_the_events(db_session, meeting, add, edit):
+def test_autosave_is_not_listed_among_the_meeting_events(db_session, meeting, add, edit):
     item = add("Budget")
     events = len(sending.load_history(db_session, meeting).events)
 
@@ -159,7 +159,7 @@ def test_what_is_saved_while_writing_stays_out_of_the_events(db_session, meeting
     assert next(iter(audit_log.list_entries(db_session, item))).action == agenda.AUTOSAVED
 
 
-def test_an_item_of_another_meeting_is_not_there(db_session, world, meeting, edit):
+def test_editing_another_meetings_item_raises_not_found(db_session, world, meeting, edit):
     from datetime import date
 
     other = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
@@ -174,7 +174,7 @@ def test_moving_changes_the_order_but_no_version(db_session, director, meeting, 
 
     move_item(db_session, actor=director, meeting=meeting, item_id=item.id, step=-1)
 
-    assert headings(db_session, meeting)[3:5] == ["4 Budget", "5 Val av justerare"]
+    assert list_headings(db_session, meeting)[3:5] == ["4 Budget", "5 Val av justerare"]
     db_session.refresh(item)
     assert item.version_id == version
 
@@ -213,7 +213,7 @@ def test_a_dragged_order_is_kept(db_session, director, meeting):
     assert [item.id for item in agenda.list_item_entities(db_session, meeting.id)] == order[::-1]
 
 
-def test_a_removed_item_leaves_its_words_in_the_log(db_session, director, meeting, add):
+def test_removed_items_text_is_kept_in_the_audit_log(db_session, director, meeting, add):
     item = add("Budget", background="Text", clauses=["fastställa"])
     annexes.add_annex(
         db_session,
@@ -238,7 +238,7 @@ def test_a_removed_item_leaves_its_words_in_the_log(db_session, director, meetin
         }.items()
     )
     assert agenda.list_annexes(db_session, meeting.id) == ()
-    assert "Budget" not in " ".join(headings(db_session, meeting))
+    assert "Budget" not in " ".join(list_headings(db_session, meeting))
 
 
 def test_when_the_meeting_has_begun_only_late_items_are_added(

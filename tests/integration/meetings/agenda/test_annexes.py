@@ -23,7 +23,7 @@ def items(db_session, director, meeting):
 
 @pytest.fixture
 def attach(db_session, director, meeting):
-    def do(item, filename="underlag.pdf", content=make.PDF, **values):
+    def add_annex(item, filename="underlag.pdf", content=make.PDF, **values):
         return annexes.add_annex(
             db_session,
             actor=director,
@@ -34,11 +34,14 @@ def attach(db_session, director, meeting):
             **values,
         )
 
-    return do
+    return add_annex
 
 
-def numbered(db_session, meeting):
-    return [f"{a.number} {a.title}" for a in item_queries.list_annexes(db_session, meeting.id)]
+def list_numbered_titles(db_session, meeting):
+    return [
+        f"{annex.number} {annex.title}"
+        for annex in item_queries.list_annexes(db_session, meeting.id)
+    ]
 
 
 def test_annexes_are_numbered_in_the_order_of_the_agenda(db_session, meeting, items, attach):
@@ -47,7 +50,12 @@ def test_annexes_are_numbered_in_the_order_of_the_agenda(db_session, meeting, it
     attach(items[0], title="Plan")
     attach(None, title="Övrigt")
 
-    assert numbered(db_session, meeting) == ["1 Budget", "2 Plan", "3 Ansökan", "4 Övrigt"]
+    assert list_numbered_titles(db_session, meeting) == [
+        "1 Budget",
+        "2 Plan",
+        "3 Ansökan",
+        "4 Övrigt",
+    ]
 
 
 def test_the_numbers_follow_when_the_agenda_is_reordered(
@@ -58,10 +66,10 @@ def test_the_numbers_follow_when_the_agenda_is_reordered(
 
     agenda.move_item(db_session, actor=director, meeting=meeting, item_id=items[1].id, step=-1)
 
-    assert numbered(db_session, meeting) == ["1 Ansökan", "2 Budget"]
+    assert list_numbered_titles(db_session, meeting) == ["1 Ansökan", "2 Budget"]
 
 
-def test_after_the_summons_numbers_stand_and_are_not_used_again(
+def test_annex_numbers_are_fixed_and_not_reused_after_the_summons(
     db_session, world, director, meeting, items, attach
 ):
     attach(items[0], title="Budget")
@@ -72,7 +80,7 @@ def test_after_the_summons_numbers_stand_and_are_not_used_again(
     agenda.move_item(db_session, actor=director, meeting=meeting, item_id=items[1].id, step=-1)
     attach(items[1], title="Ny ansökan")
 
-    assert numbered(db_session, meeting) == ["1 Budget", "3 Ny ansökan"]
+    assert list_numbered_titles(db_session, meeting) == ["1 Budget", "3 Ny ansökan"]
 
 
 def test_a_removed_annex_closes_the_gap_before_the_summons(
@@ -83,7 +91,7 @@ def test_a_removed_annex_closes_the_gap_before_the_summons(
 
     annexes.remove_annex(db_session, actor=director, meeting=meeting, number=1)
 
-    assert numbered(db_session, meeting) == ["1 Ansökan"]
+    assert list_numbered_titles(db_session, meeting) == ["1 Ansökan"]
 
 
 @pytest.mark.parametrize(
@@ -100,7 +108,7 @@ def test_an_annex_can_get_another_title(db_session, director, meeting, items, at
     for title in ("Budget 2018", " ", "Budget 2018"):
         annexes.edit_annex(db_session, actor=director, meeting=meeting, number=1, title=title)
 
-    assert numbered(db_session, meeting) == ["1 Budget 2018"]
+    assert list_numbered_titles(db_session, meeting) == ["1 Budget 2018"]
     renamed = [
         e for e in sending.load_history(db_session, meeting).events if "döpte om" in e.sentence
     ]
@@ -116,7 +124,7 @@ def test_an_annex_can_get_another_title(db_session, director, meeting, items, at
         ("tom.pdf", b""),
     ],
 )
-def test_a_file_that_is_not_what_it_says_is_refused(
+def test_unreadable_or_unsafe_file_is_refused(
     db_session, meeting, items, attach, filename, content
 ):
     with pytest.raises(DomainError) as refusal:
@@ -126,7 +134,7 @@ def test_a_file_that_is_not_what_it_says_is_refused(
     assert item_queries.list_annexes(db_session, meeting.id) == ()
 
 
-def test_an_annex_of_an_unknown_item_or_number_is_not_there(db_session, director, meeting, attach):
+def test_unknown_item_or_annex_number_raises_not_found(db_session, director, meeting, attach):
     class Unknown:
         id = 999
 
@@ -139,7 +147,7 @@ def test_an_annex_of_an_unknown_item_or_number_is_not_there(db_session, director
         item_queries.get_annex(db_session, meeting_id=meeting.id, number=7)
 
 
-def test_when_the_meeting_has_begun_annexes_stand(
+def test_annexes_cannot_change_after_the_meeting_has_begun(
     db_session, world, director, meeting, items, attach
 ):
     attach(items[0])

@@ -19,13 +19,13 @@ from tests.factories import meetings as make
 pytestmark = pytest.mark.both_databases
 
 
-def at_once(app, act, times=3):
+def run_concurrently(app, act, times=3):
     """Run ``act(session)`` in threads with a transaction each and return the exceptions."""
-    start, errors = threading.Barrier(times), []
+    barrier, errors = threading.Barrier(times), []
 
     def run():
         with app.app_context(), db.new_session() as session:
-            start.wait()
+            barrier.wait()
             try:
                 with db.committing(session):
                     act(session)
@@ -42,19 +42,19 @@ def at_once(app, act, times=3):
 
 def test_three_clicks_at_once_send_one_summons(app, db_session, world, director, meeting):
     agenda.add_item(db_session, actor=director, meeting=meeting, heading="Budget")
-    number = meeting.id
+    meeting_id = meeting.id
     db_session.commit()
 
     def send(session):
         summoning.send_summons(
             session,
             actor=director,
-            meeting=queries.get_meeting(session, number),
+            meeting=queries.get_meeting(session, meeting_id),
             after_version=0,
             late_accepted=True,
         )
 
-    errors = at_once(app, send)
+    errors = run_concurrently(app, send)
 
     assert errors == []
     assert db_session.scalar(select(func.count(Summons.id))) == 1
@@ -62,25 +62,25 @@ def test_three_clicks_at_once_send_one_summons(app, db_session, world, director,
 
 
 def test_annexes_that_arrive_at_once_get_a_number_each(app, db_session, world, director, meeting):
-    item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Budget").id
+    item_id = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Budget").id
     make.send_summons(db_session, world, meeting)
-    number = meeting.id
+    meeting_id = meeting.id
     db_session.commit()
 
     def attach(session):
         annexes.add_annex(
             session,
             actor=director,
-            meeting=queries.get_meeting(session, number),
-            item_id=item,
+            meeting=queries.get_meeting(session, meeting_id),
+            item_id=item_id,
             filename="underlag.pdf",
             content=make.PDF,
         )
 
-    errors = at_once(app, attach)
+    errors = run_concurrently(app, attach)
 
     assert errors == []
-    assert [a.number for a in item_queries.list_annexes(db_session, number)] == [1, 2, 3]
+    assert [a.number for a in item_queries.list_annexes(db_session, meeting_id)] == [1, 2, 3]
 
 
 def test_two_meetings_planned_at_once_on_the_same_day_become_one(app, db_session, world):
@@ -90,7 +90,7 @@ def test_two_meetings_planned_at_once_on_the_same_day_become_one(app, db_session
     def plan(session):
         make.create_meeting(session, world, body_id=body_id, actor=None)
 
-    errors = at_once(app, plan, times=2)
+    errors = run_concurrently(app, plan, times=2)
 
     assert [error.code for error in errors] == ["meeting.same_day"]
     assert queries.find_meeting_id_on_day(db_session, body_id=body_id, day=date(2017, 2, 24))

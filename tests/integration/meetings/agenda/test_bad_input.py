@@ -24,28 +24,28 @@ from tests.integration.meetings.agenda.samples import DAY, ITEM, NEW
         ("place", "x" * 301, "Texten är för lång."),
     ],
 )
-def test_a_wrong_meeting_is_told_beside_its_field(
+def test_invalid_meeting_shows_a_field_error_and_keeps_the_input(
     office, db_session, world, field, typed, sentence
 ):
     page = office.post("/sammantraden/nytt", data=NEW | {field: typed})
 
     assert page.status_code == 422
     assert sentence in page.words
-    kept = NEW | ({} if "\x07" in typed else {field: typed.strip()})
+    expected_values = NEW | ({} if "\x07" in typed else {field: typed.strip()})
     for name in ("held_on", "starts_at", "ends_at", "place", "details"):
         if name != field or "\x07" not in typed:
-            assert page.value(name).strip() == kept[name]
+            assert page.value(name).strip() == expected_values[name]
     assert db_session.scalar(select(func.count(Meeting.id))) == 0
 
 
-def test_the_same_day_twice_is_told(office, meeting):
+def test_second_meeting_on_the_same_day_is_refused(office, meeting):
     page = office.post("/sammantraden/nytt", data=NEW)
 
     assert page.status_code == 422
     assert "Det finns redan ett sammanträde den dagen." in page.words
 
 
-def test_a_meeting_cannot_be_moved_to_before_its_own_start(office, meeting):
+def test_meeting_cannot_end_before_it_starts(office, meeting):
     form = office.get(f"{DAY}/andra").form()
 
     page = office.post(f"{DAY}/andra", data=form | {"ends_at": "07:00", "place": "Norsjö"})
@@ -66,7 +66,9 @@ def test_a_meeting_cannot_be_moved_to_before_its_own_start(office, meeting):
         ({"case_id": "999"}, "Ärende i diariet"),
     ],
 )
-def test_a_wrong_item_is_told_and_kept(office, db_session, meeting, wrong, sentence):
+def test_invalid_item_shows_an_error_and_keeps_the_input(
+    office, db_session, meeting, wrong, sentence
+):
     before = len(agenda.load_agenda(db_session, meeting.id))
 
     page = office.post(f"{DAY}/dagordning/nytt", data=ITEM | {"presenter": "Maj"} | wrong)
@@ -98,14 +100,14 @@ def test_very_long_texts_are_kept_whole(office, db_session, meeting):
     assert agenda.load_agenda(db_session, meeting.id)[4].background == long.strip()
 
 
-def test_cancelling_without_a_reason_is_told(office, meeting):
+def test_cancelling_without_a_reason_is_refused(office, meeting):
     page = office.post(f"{DAY}/stall-in", data={"reason": " "})
 
     assert page.status_code == 422
     assert "Skriv varför sammanträdet ställs in." in page.words
 
 
-def test_cancelling_twice_is_told(office, meeting):
+def test_cancelling_twice_is_refused(office, meeting):
     office.post(f"{DAY}/stall-in", data={"reason": "Sjukdom"})
 
     page = office.post(f"{DAY}/stall-in", data={"reason": "Sjukdom"})
@@ -114,11 +116,11 @@ def test_cancelling_twice_is_told(office, meeting):
     assert "Det går inte med nuvarande status." in page.words
 
 
-def test_unknown_people_and_columns_call_nobody(office, db_session, world, meeting):
-    data = {"person-99999": "other", f"person-{world.auditor.person_id}": "dinner"}
-    nobody = {name: "" for name in office.get(f"{DAY}/kallade").form() if "person-" in name}
+def test_unknown_person_or_invitee_role_invites_nobody(office, db_session, world, meeting):
+    invalid_fields = {"person-99999": "other", f"person-{world.auditor.person_id}": "dinner"}
+    cleared_fields = {name: "" for name in office.get(f"{DAY}/kallade").form() if "person-" in name}
 
-    office.post(f"{DAY}/kallade", data=nobody | data)
+    office.post(f"{DAY}/kallade", data=cleared_fields | invalid_fields)
 
     assert sending.load_convened(db_session, meeting).others == ()
 

@@ -30,13 +30,13 @@ from app.meetings.packets import services as packets
 from app.meetings.packets.models import Packet
 from app.meetings.packets.services import making
 from tests.factories import meetings as make
-from tests.unit.meetings.packets.test_joining import drawn
+from tests.unit.meetings.packets.test_joining import build_pdf
 
 SUMMONS = "/sammantraden/2017-02-24/kallelse"
 PROVISION = "28 kap. 12 § OSL"
 
 
-def turn(session, director, *, on):
+def set_papers_by_link(session, director, *, on):
     charter = replace(organisation.get_charter(session), papers_by_link=on)
     change_settings(session, actor=director, charter=charter)
 
@@ -45,103 +45,110 @@ def turn(session, director, *, on):
 def add(db_session, director, meeting):
     """``add("Budget")`` makes an item with an annex of the same name."""
 
-    def one(name, *, item="", annex="", content=b"", case_id=None):
-        own = {"actor": director, "meeting": meeting}
+    def add_item_with_annex(name, *, item="", annex="", content=b"", case_id=None):
+        common_args = {"actor": director, "meeting": meeting}
         details = ItemDetails(secrecy=item)
-        made = agenda.add_item(
-            db_session, heading=f"Om {name}", details=details, case_id=case_id, **own
+        agenda_item = agenda.add_item(
+            db_session, heading=f"Om {name}", details=details, case_id=case_id, **common_args
         )
-        file = {"filename": f"{name}.pdf", "content": content or drawn(name), "secrecy": annex}
-        return annexes.add_annex(db_session, item_id=made.id, **file, **own)
+        file = {"filename": f"{name}.pdf", "content": content or build_pdf(name), "secrecy": annex}
+        return annexes.add_annex(db_session, item_id=agenda_item.id, **file, **common_args)
 
-    return one
-
-
-def link_of(outbox, user):
-    letter = [one for one in outbox() if one.recipient == user.person.email][-1]
-    return urlsplit(re.search(r"Läs handlingarna: (\S+)", letter.body)[1]).path
+    return add_item_with_annex
 
 
-def test_the_link_opens_all_but_what_is_secret_then_or_later(
+def get_papers_link(outbox, user):
+    last_email = [email for email in outbox() if email.recipient == user.person.email][-1]
+    return urlsplit(re.search(r"Läs handlingarna: (\S+)", last_email.body)[1]).path
+
+
+def test_link_hides_secret_unscreened_and_unsent_papers(
     db_session, world, director, meeting, add, client, outbox
 ):
-    turn(db_session, director, on=True)
+    set_papers_by_link(db_session, director, on=True)
     case = register.open_case(db_session, actor=director, heading="Tvist")
     add("budgeten")
     add("Sjukskrivning", item=PROVISION)
     add("Anbudet", annex=PROVISION)
-    later = add("Utlåtandet")
+    annex_marked_later = add("Utlåtandet")
     add("Tvisten", case_id=case.id)
     make.send_summons(db_session, world, meeting, release_reason="Går i säker e-post")
-    add("Listan", content=drawn("Anna 121212-1212"))
+    add("Listan", content=build_pdf("Anna 121212-1212"))
     make.send_summons(db_session, world, meeting, link="http://localhost/inloggad")
     add("Osänt")
-    later.secrecy = PROVISION
+    annex_marked_later.secrecy = PROVISION
     mark = Confidentiality(PROVISION, "Förbundet", time.today())
     register.mark_case(db_session, actor=director, case_id=case.id, mark=mark)
     db_session.commit()
     while scan_next_file():
         pass
 
-    link = link_of(outbox, world.chair)
-    assert link != link_of(outbox, world.vice_chair)
-    assert link_of(outbox, world.director) == "/inloggad"
-    assert all(link not in one.calendar.replace("\r\n ", "") for one in outbox())
+    link = get_papers_link(outbox, world.chair)
+    assert link != get_papers_link(outbox, world.vice_chair)
+    assert get_papers_link(outbox, world.director) == "/inloggad"
+    assert all(link not in email.calendar.replace("\r\n ", "") for email in outbox())
     page = client.get(link)
     assert page.headers["X-Robots-Tag"] == "noindex, nofollow"
     assert "Bilaga 1, budgeten" in page.words
-    for kept in ("Sjukskrivning", "3, Anbudet", "4, Utlåtandet", "Tvisten", "6, Listan", "Osänt"):
-        assert kept not in page.text
-    opened = [client.get(f"{link}/bilaga/{number}").status_code for number in range(1, 8)]
-    assert opened == [200, *[404] * 6]
-    shown = client.get(f"{link}/bilaga/1").headers
-    assert shown["Content-Disposition"].startswith("inline")
-    assert shown["Content-Security-Policy"].startswith("default-src 'none'")
+    for hidden_text in (
+        "Sjukskrivning",
+        "3, Anbudet",
+        "4, Utlåtandet",
+        "Tvisten",
+        "6, Listan",
+        "Osänt",
+    ):
+        assert hidden_text not in page.text
+    statuses = [client.get(f"{link}/bilaga/{number}").status_code for number in range(1, 8)]
+    assert statuses == [200, *[404] * 6]
+    headers = client.get(f"{link}/bilaga/1").headers
+    assert headers["Content-Disposition"].startswith("inline")
+    assert headers["Content-Security-Policy"].startswith("default-src 'none'")
 
 
-def test_the_link_ends_with_setting_seat_login_and_time(
+def test_link_expires_with_the_setting_seat_account_or_time(
     db_session, world, director, meeting, add, client, outbox, clock
 ):
     add("budgeten")
-    turn(db_session, director, on=True)
+    set_papers_by_link(db_session, director, on=True)
     make.send_summons(db_session, world, meeting)
-    stays, leaves, closed = (link_of(outbox, one) for one in world.board_users[:3])
+    stays, leaves, closed = (get_papers_link(outbox, user) for user in world.board_users[:3])
 
-    def answers():
-        return [client.get(f"{one}/bilaga/1").status_code for one in (stays, leaves, closed)]
+    def get_statuses():
+        return [client.get(f"{link}/bilaga/1").status_code for link in (stays, leaves, closed)]
 
-    assert answers() == [200] * 3
-    for wrong in (stays[:-1], f"{stays}å", stays.replace(f"/{meeting.id}/", "/99/")):
-        assert "gäller inte längre" in client.get(wrong).words
-    turn(db_session, director, on=False)
-    assert answers() == [410] * 3
-    turn(db_session, director, on=True)
+    assert get_statuses() == [200] * 3
+    for bad_link in (stays[:-1], f"{stays}å", stays.replace(f"/{meeting.id}/", "/99/")):
+        assert "gäller inte längre" in client.get(bad_link).words
+    set_papers_by_link(db_session, director, on=False)
+    assert get_statuses() == [410] * 3
+    set_papers_by_link(db_session, director, on=True)
     seat = db_session.scalar(select(Seat).filter_by(person_id=world.vice_chair.person_id))
     seat.valid_to = date(2017, 2, 28)
-    again = {"person_id": seat.person_id, "role": seat.role, "body_id": seat.body_id}
-    db_session.add(Seat(valid_from=date(2017, 4, 1), **again))  # after a gap
+    seat_fields = {"person_id": seat.person_id, "role": seat.role, "body_id": seat.body_id}
+    db_session.add(Seat(valid_from=date(2017, 4, 1), **seat_fields))  # after a gap
     accounts.close_user(db_session, actor=director, person_id=world.board_users[2].person_id)
-    assert answers() == [200, 200, 410]
+    assert get_statuses() == [200, 200, 410]
     assert "till och med den 26 mars 2017" in client.get(stays).words
     assert "till och med den 28 februari 2017" in client.get(leaves).words
     clock.stop("2017-03-26T12:00")
-    assert answers() == [200, 410, 410]
+    assert get_statuses() == [200, 410, 410]
     clock.move(days=1)
-    assert answers() == [410] * 3
+    assert get_statuses() == [410] * 3
 
 
-def href_of(page, words):
-    (link,) = (one for one in page.tree.iter("a") if words in "".join(one.itertext()))
+def get_link_path(page, words):
+    (link,) = (anchor for anchor in page.tree.iter("a") if words in "".join(anchor.itertext()))
     return urlsplit(link.get("href")).path
 
 
-def test_the_reminder_has_the_link_which_leads_to_the_answer_and_tells_of_a_move(
+def test_reminder_links_to_a_page_with_the_reply_form_and_any_new_date(
     db_session, world, director, meeting, add, client, outbox, clock
 ):
     add("budgeten")
-    turn(db_session, director, on=True)
+    set_papers_by_link(db_session, director, on=True)
     make.send_summons(db_session, world, meeting)
-    link = link_of(outbox, world.chair)
+    link = get_papers_link(outbox, world.chair)
     world.chair.person.email = "rattad@klubba.example"
     summoning.set_reminder(db_session, actor=director, meeting=meeting, enabled=True)
     clock.stop("2017-02-21T12:00")
@@ -152,11 +159,11 @@ def test_the_reminder_has_the_link_which_leads_to_the_answer_and_tells_of_a_move
     summoning.remind_unopened(db_session)
     assert "Du har inte öppnat den" in outbox()[-1].body
     assert client.get(link).status_code == 410  # it went to the former address
-    link = link_of(outbox, world.chair)
+    link = get_papers_link(outbox, world.chair)
 
     page = client.get(link)
     assert "flyttas" not in page.words
-    client.post(href_of(page, "Svara om du kommer"), data={"answer": "attends"})
+    client.post(get_link_path(page, "Svara om du kommer"), data={"answer": "attends"})
     assert "Ditt svar: Kommer." in client.get(link).words
     meeting.held_on = date(2017, 3, 3)
     words = client.get(link).words
@@ -164,7 +171,7 @@ def test_the_reminder_has_the_link_which_leads_to_the_answer_and_tells_of_a_move
     assert "Ditt svar" not in words
 
 
-def test_whoever_is_called_before_the_seat_begins_answers_and_reads_when_logged_in(
+def test_member_summoned_before_the_seat_begins_can_read_and_reply(
     db_session, world, director, meeting, add, as_user
 ):
     add("budgeten")
@@ -206,18 +213,20 @@ def test_a_guest_has_a_link_which_needs_a_login_while_the_setting_is_off(
     planning.set_invitees(db_session, actor=director, meeting=meeting, invited=invited)
     make.send_summons(db_session, world, meeting)
     browser = as_user(guest)
-    link = urlsplit(href_of(browser.get("/sammantraden/2017-02-24"), "din egen länk")).path
+    link = urlsplit(get_link_path(browser.get("/sammantraden/2017-02-24"), "din egen länk")).path
 
     def statuses(reader):
         return [reader.get(f"{link}/bilaga/{number}").status_code for number in (1, 2)]
 
     assert (statuses(browser), statuses(client)) == ([200, 404], [410, 410])
-    turn(db_session, director, on=True)
+    set_papers_by_link(db_session, director, on=True)
     assert statuses(client) == [200, 404]
     assert "till och med den 26 mars 2017" in client.get(link).words
 
 
-def test_the_review_counts_those_who_cannot_log_in(db_session, world, director, meeting, office):
+def test_summons_review_lists_recipients_who_cannot_log_in(
+    db_session, world, director, meeting, office
+):
     assert "kan inte logga in" not in office.get(SUMMONS).words
     for user in world.board_users[:3]:
         user.password_hash = None  # Invited, but never set a password.
@@ -226,34 +235,34 @@ def test_the_review_counts_those_who_cannot_log_in(db_session, world, director, 
     assert {name.strip() for name in warning.split(",")} == {
         user.person.name for user in world.board_users[:3]
     }
-    assert world.chair.person.family_name in office.get(href_of(page, "Bjud in")).words
+    assert world.chair.person.family_name in office.get(get_link_path(page, "Bjud in")).words
     assert f"{SUMMONS}/egna-lankar" in {form.get("action") for form in page.tree.iter("form")}
     office.post(f"{SUMMONS}/egna-lankar")
     assert organisation.get_charter(db_session).papers_by_link
     assert "kan inte logga in" not in office.get(SUMMONS).words
 
 
-def send(office):
+def send_summons_with_packet(office):
     return office.post(SUMMONS, data={"with_packet": "y", "after_version": "0"})
 
 
 @pytest.mark.libreoffice
 @pytest.mark.slow
-def test_the_letters_wait_for_the_packet_and_go_with_it(db_session, add, office, outbox):
+def test_emails_wait_for_the_packet_and_attach_it(db_session, add, office, outbox):
     add("budgeten")
-    assert send(office).status_code == 303
+    assert send_summons_with_packet(office).status_code == 303
     assert not mail_outbox.has_due_messages(db_session)
     db_session.commit()
     assert making.build_next_packet()
     db_session.expire_all()
     assert mail_outbox.has_due_messages(db_session)
-    assert {tuple(file["filename"][-4:] for file in one.attachments) for one in outbox()} == {
+    assert {tuple(file["filename"][-4:] for file in email.attachments) for email in outbox()} == {
         ("docx", ".pdf")
     }
     assert "och alla handlingar som en PDF" in outbox()[0].body
 
 
-def test_a_packet_that_was_begun_before_the_summons_is_made_anew_for_the_letters(
+def test_packet_begun_before_the_summons_is_rebuilt_for_the_emails(
     db_session, world, director, meeting, add, outbox
 ):
     add("budgeten")
@@ -261,39 +270,39 @@ def test_a_packet_that_was_begun_before_the_summons_is_made_anew_for_the_letters
     draft = packets.build_contents(db_session, meeting)
     db_session.commit()
 
-    def summons_goes_meanwhile(turn):
+    def send_summons_during_build(lease):
         make.send_summons(db_session, world, meeting, with_packet=True)
         db_session.commit()
-        making._finish(turn, draft, BytesIO(drawn("utkast")), pages=1, left_out=0)
+        making._finish(lease, draft, BytesIO(build_pdf("utkast")), pages=1, left_out=0)
 
-    assert making.packets.run_next(summons_goes_meanwhile)
+    assert making.packets.run_next(send_summons_during_build)
     db_session.expire_all()
-    first, anew = db_session.scalars(select(Packet).order_by(Packet.id))
-    assert (first, first.pages, anew.of_draft) == (begun, 1, False)
+    first, rebuilt = db_session.scalars(select(Packet).order_by(Packet.id))
+    assert (first, first.pages, rebuilt.of_draft) == (begun, 1, False)
     assert not mail_outbox.has_due_messages(db_session)
-    assert {len(one.attachments) for one in outbox()} == {1}
+    assert {len(email.attachments) for email in outbox()} == {1}
 
 
 @pytest.mark.parametrize(
     ("paper", "why"),
     [({"annex": PROVISION}, "sekretessmarkerat"), ({"large": True}, "gränsen är 10 MB")],
 )
-def test_no_packet_goes_with_what_is_secret_or_too_large(add, office, outbox, paper, why):
+def test_secret_or_oversized_packet_cannot_be_attached(add, office, outbox, paper, why):
     padding = b"\n" * MAX_PACKET_BYTES * paper.get("large", False) + b"%%EOF"
-    add("Anbudet", annex=paper.get("annex", ""), content=drawn("Anbudet") + padding)
+    add("Anbudet", annex=paper.get("annex", ""), content=build_pdf("Anbudet") + padding)
     page = office.get(SUMMONS)
     assert why in page.words
     assert "Bifoga hela" not in page.words
-    assert (send(office).status_code, outbox()) == (422, [])
+    assert (send_summons_with_packet(office).status_code, outbox()) == (422, [])
 
 
 @pytest.mark.parametrize("since", ["marked", "grown", "cancelled", "never made"])
-def test_the_letters_go_without_a_packet_that_cannot_be_had(
+def test_emails_are_sent_without_an_unavailable_packet(
     db_session, world, director, meeting, add, outbox, clock, since
 ):
     annex = add("budgeten")
     make.send_summons(db_session, world, meeting, with_packet=True)
-    first = outbox()
+    emails = outbox()
     if since == "cancelled":
         summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Snö")
     elif since == "never made":
@@ -309,4 +318,6 @@ def test_the_letters_go_without_a_packet_that_cannot_be_had(
         assert (
             "utan handlingspaketet" in sending.load_history(db_session, meeting).events[0].sentence
         )
-    assert {(one.next_try_at <= time.now(), len(one.attachments)) for one in first} == {(True, 1)}
+    assert {(email.next_try_at <= time.now(), len(email.attachments)) for email in emails} == {
+        (True, 1)
+    }

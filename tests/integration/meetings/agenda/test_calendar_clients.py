@@ -20,7 +20,7 @@ from tests.factories import meetings as make
 STOCKHOLM = ZoneInfo("Europe/Stockholm")
 
 
-class Diary:
+class CalendarClient:
     """A fake calendar client: one event per UID, updated only by a higher sequence."""
 
     def __init__(self) -> None:
@@ -37,8 +37,8 @@ class Diary:
         assert part.get_param("method") == calendar.method.value
         event = calendar.vevent
         uid, sequence = event.uid.value, int(event.sequence.value)
-        known = self.events.get(uid)
-        assert known is None or sequence > int(known.sequence.value)
+        stored_event = self.events.get(uid)
+        assert stored_event is None or sequence > int(stored_event.sequence.value)
         if calendar.method.value == "CANCEL":
             assert event.status.value == "CANCELLED"
             del self.events[uid]
@@ -47,7 +47,7 @@ class Diary:
 
 
 @pytest.fixture
-def letters(outbox, world):
+def member_emails(outbox, world):
     """Return a function listing one board member's e-mails as bytes, oldest first."""
     address = world.board_users[4].person.email
 
@@ -61,12 +61,12 @@ def letters(outbox, world):
     return read
 
 
-def test_an_invitation_is_read_with_time_place_and_who_is_asked(db_session, world, seed, letters):
+def test_invitation_has_time_place_and_attendee(db_session, world, seed, member_emails):
     make.send_summons(db_session, world, seed, link="https://klubba.example/sammantraden")
-    diary = Diary()
-    diary.receive(letters()[0])
+    calendar_client = CalendarClient()
+    calendar_client.receive(member_emails()[0])
 
-    (event,) = diary.events.values()
+    (event,) = calendar_client.events.values()
     assert event.dtstart.value.astimezone(STOCKHOLM) == datetime(2017, 2, 24, 9, tzinfo=STOCKHOLM)
     assert event.dtend.value.astimezone(STOCKHOLM) == datetime(2017, 2, 24, 15, tzinfo=STOCKHOLM)
     assert event.summary.value == "Styrelsen sammanträder"
@@ -79,7 +79,7 @@ def test_an_invitation_is_read_with_time_place_and_who_is_asked(db_session, worl
 
 
 def test_an_update_moves_the_same_event_and_a_cancellation_takes_it_away(
-    db_session, world, director, seed, letters, clock
+    db_session, world, director, seed, member_emails, clock
 ):
     make.send_summons(db_session, world, seed)
     planning.edit_meeting(
@@ -99,85 +99,85 @@ def test_an_update_moves_the_same_event_and_a_cancellation_takes_it_away(
     make.send_summons(db_session, world, seed)
     clock.move(days=1)
     summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="För få kan komma")
-    first, moved, cancelled = letters()
-    diary = Diary()
+    first, moved, cancelled = member_emails()
+    calendar_client = CalendarClient()
 
-    diary.receive(first)
-    diary.receive(moved)
-    (event,) = diary.events.values()
+    calendar_client.receive(first)
+    calendar_client.receive(moved)
+    (event,) = calendar_client.events.values()
     starts = event.dtstart.value.astimezone(STOCKHOLM)
     assert starts == datetime(2017, 3, 28, 13, tzinfo=STOCKHOLM)  # summer time since the 26th
     assert event.location.value == "Folkets hus, Älvby"
-    diary.receive(cancelled)
-    assert diary.events == {}
+    calendar_client.receive(cancelled)
+    assert calendar_client.events == {}
 
 
-def test_two_meetings_are_two_events(db_session, world, seed, letters):
+def test_two_meetings_are_two_events(db_session, world, seed, member_emails):
     other = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
     make.send_summons(db_session, world, seed)
     make.send_summons(db_session, world, other)
-    diary = Diary()
+    calendar_client = CalendarClient()
 
-    for letter in letters():
-        diary.receive(letter)
+    for email in member_emails():
+        calendar_client.receive(email)
 
-    assert len(diary.events) == 2
+    assert len(calendar_client.events) == 2
 
 
-def calendars(messages):
+def parse_calendars(messages):
     return [Calendar.from_ical(message.calendar) for message in messages]
 
 
-def event_of(calendar):
+def get_event(calendar):
     return next(iter(calendar.walk("VEVENT")))
 
 
-def test_the_calendar_says_where_to_answer_and_nobody_reads_the_link_in_the_database(
+def test_calendar_has_the_reply_link_which_is_unreadable_in_the_database(
     db_session, world, seed, outbox
 ):
     make.send_summons(db_session, world, seed, reply_link="https://klubba.example/svar/{}".format)
 
     message = outbox()[0]
-    description = str(event_of(calendars([message])[0])["description"])
+    description = str(get_event(parse_calendars([message])[0])["description"])
     link = re.search(r"https://klubba.example/svar/[\w-]{43}", description)[0]
     assert link in message.body
     assert "Ett svar från kalendern kommer inte fram" in description
-    (kept,) = db_session.execute(
+    (stored_calendar,) = db_session.execute(
         text("SELECT calendar FROM outbox_message WHERE id = :id"), {"id": message.id}
     ).one()
-    assert link not in kept
-    sent = bytes(build_message(message, sender="kansli@alvbygden.example", storage=get_storage()))
+    assert link not in stored_calendar
+    raw_email = bytes(
+        build_message(message, sender="kansli@alvbygden.example", storage=get_storage())
+    )
     (part,) = [
-        one.get_content()
-        for one in message_from_bytes(sent, policy=policy.default).walk()
-        if one.get_content_type() == "text/calendar"
+        mime_part.get_content()
+        for mime_part in message_from_bytes(raw_email, policy=policy.default).walk()
+        if mime_part.get_content_type() == "text/calendar"
     ]
     assert max(len(line.encode()) for line in part.splitlines()) <= 75
-    assert link in str(event_of(Calendar.from_ical(part))["description"])
+    assert link in str(get_event(Calendar.from_ical(part))["description"])
 
 
-def test_nobody_is_invited_by_herself(db_session, world, seed, outbox):
+def test_organizer_is_not_listed_as_an_attendee(db_session, world, seed, outbox):
     world.chair.person.email = world.association.email
     db_session.flush()
 
     make.send_summons(db_session, world, seed)
 
-    own, *others = outbox()
-    assert own.recipient == world.association.email
-    assert own.calendar_method == "PUBLISH"
-    assert "attendee" not in event_of(calendars([own])[0])
+    organizer_email, *others = outbox()
+    assert organizer_email.recipient == world.association.email
+    assert organizer_email.calendar_method == "PUBLISH"
+    assert "attendee" not in get_event(parse_calendars([organizer_email])[0])
     assert {message.calendar_method for message in others} == {"REQUEST"}
 
 
-def test_a_later_version_comes_from_whom_the_calendars_know(
-    db_session, world, director, seed, outbox
-):
+def test_cancellation_keeps_the_original_organizer(db_session, world, director, seed, outbox):
     make.send_summons(db_session, world, seed)
-    earlier = "helena.bergvall@medlem.example"  # Older versions used the convener.
+    original_organizer = "helena.bergvall@medlem.example"  # Older versions used the convener.
     for message in outbox():
-        message.calendar = message.calendar.replace(world.association.email, earlier)
-    first = len(outbox())
+        message.calendar = message.calendar.replace(world.association.email, original_organizer)
+    sent_count = len(outbox())
     summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
 
-    organisers = {str(event_of(c)["organizer"]) for c in calendars(outbox()[first:])}
-    assert organisers == {f"mailto:{earlier}"}
+    organisers = {str(get_event(c)["organizer"]) for c in parse_calendars(outbox()[sent_count:])}
+    assert organisers == {f"mailto:{original_organizer}"}

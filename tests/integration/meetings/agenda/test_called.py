@@ -12,15 +12,15 @@ from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
 
 
-def test_the_link_in_a_summons_is_no_closed_door_when_the_seat_has_ended(
+def test_summoned_member_whose_seat_has_ended_gets_an_explanation(
     as_user, db_session, world, director, seed
 ):
     make.send_summons(db_session, world, seed)
     user = world.board_users[2]
     seat = db_session.scalars(select(Seat).where(Seat.person_id == user.person_id)).one()
     seat.valid_to = date(2017, 2, 14)
-    again = {"person_id": seat.person_id, "role": seat.role, "body_id": seat.body_id}
-    db_session.add(Seat(valid_from=date(2017, 4, 1), **again))
+    seat_fields = {"person_id": seat.person_id, "role": seat.role, "body_id": seat.body_id}
+    db_session.add(Seat(valid_from=date(2017, 4, 1), **seat_fields))
     db_session.flush()
     former = as_user(user)
 
@@ -46,8 +46,6 @@ def test_the_link_in_a_summons_is_no_closed_door_when_the_seat_has_ended(
     assert former.get(DAY).location == "/sammantraden/2017-03-03"
 
 
-def test_whoever_was_not_called_and_has_no_seat_still_meets_a_closed_door(
-    as_user, db_session, world, seed
-):
+def test_user_without_summons_or_seat_is_forbidden(as_user, db_session, world, seed):
     make.send_summons(db_session, world, seed)
     assert as_user(world.group_users[0]).get(DAY).status_code == 403

@@ -12,42 +12,48 @@ from tests.factories import meetings as make
 PAGE = "/sammantraden/2017-04-21/dagordning/som-forra"
 
 
-def test_the_items_come_in_their_order_once_and_without_what_belonged_to_the_day(
+def test_items_are_copied_once_in_order_without_cases_annexes_or_clauses(
     db_session, world, director, seed, office
 ):
-    own = {"actor": director, "meeting": seed}
+    common_args = {"actor": director, "meeting": seed}
     details = ItemDetails(secrecy="39 kap. 2 § OSL")
-    agenda.add_item(db_session, heading="Personal", subordinate=True, details=details, **own)
-    coming = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
+    agenda.add_item(
+        db_session, heading="Personal", subordinate=True, details=details, **common_args
+    )
+    next_meeting = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
     ticked = [
-        one.get("value")
-        for one in office.get(PAGE).tree.iter("input")
-        if one.get("name") == "items" and one.get("checked") is not None
+        checkbox.get("value")
+        for checkbox in office.get(PAGE).tree.iter("input")
+        if checkbox.get("name") == "items" and checkbox.get("checked") is not None
     ]
     assert office.post(PAGE, data={"items": ticked}).status_code == 303
 
-    before, now = (item_queries.load_agenda(db_session, one.id) for one in (seed, coming))
-    assert [(one.label, one.heading) for one in now] == [(one.label, one.heading) for one in before]
-    copied = [one for one in now if one.standing == "none"]
-    assert not any(one.case_number or one.annexes or one.clauses for one in copied)
+    before, now = (
+        item_queries.load_agenda(db_session, meeting.id) for meeting in (seed, next_meeting)
+    )
+    assert [(item.label, item.heading) for item in now] == [
+        (item.label, item.heading) for item in before
+    ]
+    copied = [item for item in now if item.standing == "none"]
+    assert not any(item.case_number or item.annexes or item.clauses for item in copied)
     assert now[-1].secrecy == details.secrecy
     assert "Inga fler ärenden att kopiera" in office.get(PAGE).words
     assert "Ingen tidigare dagordning" in office.get(PAGE.replace("04-21", "02-24")).words
 
 
-def test_texts_come_along_when_asked_for(db_session, world, seed, office):
-    coming = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
-    wanted = next(
-        one
-        for one in item_queries.load_agenda(db_session, seed.id)
-        if one.clauses and one.standing == "none"
+def test_texts_are_copied_on_request(db_session, world, seed, office):
+    next_meeting = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
+    source_item = next(
+        item
+        for item in item_queries.load_agenda(db_session, seed.id)
+        if item.clauses and item.standing == "none"
     )
-    office.post(PAGE, data={"items": [wanted.id], "with_texts": "y"})
+    office.post(PAGE, data={"items": [source_item.id], "with_texts": "y"})
     copied = [
-        one
-        for one in item_queries.load_agenda(db_session, coming.id)
-        if one.heading == wanted.heading
+        item
+        for item in item_queries.load_agenda(db_session, next_meeting.id)
+        if item.heading == source_item.heading
     ]
-    assert [(one.clauses, one.background) for one in copied] == [
-        (wanted.clauses, wanted.background)
+    assert [(item.clauses, item.background) for item in copied] == [
+        (source_item.clauses, source_item.background)
     ]

@@ -55,7 +55,7 @@ def test_old_links_end_and_one_press_sends_new_ones(
     assert NEW in office.get(SUMMONS).words
 
 
-def test_an_email_that_had_not_left_works_at_the_corrected_address(
+def test_links_in_an_unsent_email_work_at_the_corrected_address(
     db_session, meeting, person, client, outbox
 ):
     change_recipient(db_session, old=person.email, new=NEW)

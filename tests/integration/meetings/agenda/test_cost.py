@@ -17,14 +17,14 @@ ATTESTED = 16  # asks also what is left to send and to publish, and whether the 
 LIST = 6
 
 
-def statements(browser, counting, path):
+def record_statements(browser, counting, path):
     browser.get(path)
-    with counting() as seen:
+    with counting() as statements:
         assert browser.get(path).status_code == 200
-    return seen
+    return statements
 
 
-def large(db_session, director, meeting):
+def fill_agenda(db_session, director, meeting):
     """Grow the agenda to about twenty items, a hundred clauses and sixty annexes."""
     for number in range(14):
         item = agenda.add_item(
@@ -53,13 +53,13 @@ def test_the_workspace_takes_few_statements_however_much_it_holds(
 ):
     if summoned:
         make.send_summons(db_session, world, meeting)
-    small = statements(office, counting, DAY)
-    large(db_session, director, meeting)
+    small_statements = record_statements(office, counting, DAY)
+    fill_agenda(db_session, director, meeting)
 
-    seen = statements(office, counting, DAY)
+    large_statements = record_statements(office, counting, DAY)
 
-    assert len(seen) <= WORKSPACE, "\n\n".join(seen)
-    assert len(seen) == len(small)
+    assert len(large_statements) <= WORKSPACE, "\n\n".join(large_statements)
+    assert len(large_statements) == len(small_statements)
 
 
 @pytest.mark.slow
@@ -70,23 +70,23 @@ def test_the_agenda_takes_as_many_statements_however_much_it_holds(
     if summoned:
         make.send_summons(db_session, world, seed)
     path = f"{DAY}/dagordning?oppen={item_id(db_session, seed, '5')}"
-    small = statements(office, counting, path)
-    large(db_session, director, seed)
+    small_statements = record_statements(office, counting, path)
+    fill_agenda(db_session, director, seed)
 
-    seen = statements(office, counting, path)
+    large_statements = record_statements(office, counting, path)
 
-    assert len(seen) == len(small), "\n\n".join(seen)
+    assert len(large_statements) == len(small_statements), "\n\n".join(large_statements)
 
 
 def test_the_year_takes_as_many_statements_for_one_meeting_as_for_twenty(
     office, db_session, world, meeting, counting
 ):
-    few = statements(office, counting, "/sammantraden")
+    few = record_statements(office, counting, "/sammantraden")
     for number in range(20):
         day = date(2017, 3, 1) + timedelta(days=number)
         make.create_meeting(db_session, world, held_on=day)
 
-    many = statements(office, counting, "/sammantraden")
+    many = record_statements(office, counting, "/sammantraden")
 
     assert len(many) == len(few) <= LIST, "\n\n".join(many)
 
@@ -96,14 +96,14 @@ def test_rule_sum_the_office_is_reminded_of_summonses_to_send(
 ):
     make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
     with app.test_request_context():
-        found = [
+        summons_tasks = [
             task
-            for answer in tasks(db_session, director, date(2017, 2, 18))
-            for task in answer
+            for task_list in tasks(db_session, director, date(2017, 2, 18))
+            for task in task_list
             if "kallelsen" in task.text
         ]
 
-    (task,) = found
+    (task,) = summons_tasks
     assert task.text == "Skicka kallelsen till sammanträdet fre 24 feb 2017"
     assert (task.href, task.due) == (f"{DAY}/kallelse", date(2017, 2, 17))
     assert task.is_overdue(date(2017, 2, 18))
@@ -114,9 +114,11 @@ def test_members_are_not_reminded_of_the_offices_duties(app, db_session, world, 
 
     member = world.actor(world.board_users[2], Role.REGULAR)
     with app.test_request_context():
-        found = [t for answer in tasks(db_session, member, date(2017, 2, 18)) for t in answer]
+        member_tasks = [
+            t for task_list in tasks(db_session, member, date(2017, 2, 18)) for t in task_list
+        ]
 
-    assert not [task for task in found if "Skicka kallelsen" in task.text]
+    assert not [task for task in member_tasks if "Skicka kallelsen" in task.text]
 
 
 @pytest.mark.slow
@@ -126,6 +128,6 @@ def test_the_workspace_keeps_within_its_statements_through_the_meetings_life(
 ):
     getattr(cycle, stage)(db_session, world)
 
-    seen = statements(office, counting, f"/sammantraden/{cycle.HELD}")
+    executed = record_statements(office, counting, f"/sammantraden/{cycle.HELD}")
 
-    assert len(seen) <= (ATTESTED if stage == "attested" else WORKSPACE), "\n\n".join(seen)
+    assert len(executed) <= (ATTESTED if stage == "attested" else WORKSPACE), "\n\n".join(executed)

@@ -28,12 +28,12 @@ def autumn(db_session, world, meeting):
     return make.create_meeting(db_session, world, held_on=SEPTEMBER)
 
 
-def said(db_session, meeting):
+def get_previous_minutes_clause(db_session, meeting):
     rows = agenda.load_agenda(db_session, meeting.id)
     return next(row for row in rows if row.standing is StandingPart.PREVIOUS_MINUTES).clauses[0]
 
 
-def move(db_session, director, meeting, day):
+def move_meeting(db_session, director, meeting, day):
     planning.edit_meeting(
         db_session,
         actor=director,
@@ -50,13 +50,19 @@ def test_after_a_cancelled_moved_or_added_meeting_the_previous_one_is_named(
     db_session, world, director, autumn
 ):
     june = queries.get_meeting_on(db_session, JUNE)
-    assert said(db_session, autumn) == "lägga protokollet från den 2 juni 2017 till handlingarna"
+    assert (
+        get_previous_minutes_clause(db_session, autumn)
+        == "lägga protokollet från den 2 juni 2017 till handlingarna"
+    )
 
-    move(db_session, director, june, date(2017, 6, 9))
-    assert said(db_session, autumn) == "lägga protokollet från den 9 juni 2017 till handlingarna"
+    move_meeting(db_session, director, june, date(2017, 6, 9))
+    assert (
+        get_previous_minutes_clause(db_session, autumn)
+        == "lägga protokollet från den 9 juni 2017 till handlingarna"
+    )
 
     make.create_meeting(db_session, world, held_on=AUGUST)
-    assert "från den 25 augusti 2017" in said(db_session, autumn)
+    assert "från den 25 augusti 2017" in get_previous_minutes_clause(db_session, autumn)
 
     for day in (AUGUST, date(2017, 6, 9)):
         summoning.cancel_meeting(
@@ -65,13 +71,13 @@ def test_after_a_cancelled_moved_or_added_meeting_the_previous_one_is_named(
             meeting=queries.get_meeting_on(db_session, day),
             reason="Inga ärenden",
         )
-    assert "från den 24 februari 2017" in said(db_session, autumn)
+    assert "från den 24 februari 2017" in get_previous_minutes_clause(db_session, autumn)
 
 
-def test_what_somebody_has_written_otherwise_stays(db_session, world, director, autumn):
+def test_manually_edited_clause_is_not_updated(db_session, world, director, autumn):
     rows = agenda.load_agenda(db_session, autumn.id)
     item = next(row for row in rows if row.standing is StandingPart.PREVIOUS_MINUTES)
-    chosen = "lägga protokollet från den 24 februari 2017 till handlingarna"
+    edited_clause = "lägga protokollet från den 24 februari 2017 till handlingarna"
     edit_item(
         db_session,
         actor=director,
@@ -80,12 +86,12 @@ def test_what_somebody_has_written_otherwise_stays(db_session, world, director, 
         version=item.version,
         heading=item.heading,
         kind=item.kind,
-        clauses=[chosen, "tacka sekreteraren"],
+        clauses=[edited_clause, "tacka sekreteraren"],
     )
 
     make.create_meeting(db_session, world, held_on=AUGUST)
 
-    assert said(db_session, autumn) == chosen
+    assert get_previous_minutes_clause(db_session, autumn) == edited_clause
 
 
 def test_a_summons_that_is_sent_already_asks_for_a_revised_one(
@@ -98,21 +104,23 @@ def test_a_summons_that_is_sent_already_asks_for_a_revised_one(
     assert "Skicka en reviderad kallelse" in office.get(DAY).words
 
 
-def test_the_minutes_that_are_being_written_follow_too(db_session, world):
-    held = cycle.drafted(db_session, world)
-    before = make.create_meeting(db_session, world, held_on=date(2016, 10, 7))
+def test_draft_minutes_also_name_the_new_previous_meeting(db_session, world):
+    meeting = cycle.create_closed_meeting(db_session, world)
+    previous_meeting = make.create_meeting(db_session, world, held_on=date(2016, 10, 7))
 
-    def decided():
-        rows = minutes.list_paragraphs(db_session, held.id)
-        one = next(row for row in rows if row.standing is StandingPart.PREVIOUS_MINUTES)
-        return one.clauses[0].text
+    def get_decision_text():
+        rows = minutes.list_paragraphs(db_session, meeting.id)
+        paragraph = next(row for row in rows if row.standing is StandingPart.PREVIOUS_MINUTES)
+        return paragraph.clauses[0].text
 
-    assert decided() == "lägga protokollet från den 7 oktober 2016 till handlingarna"
-    summoning.cancel_meeting(db_session, actor=None, meeting=before, reason="Hölls aldrig")
-    assert "7 oktober" not in decided()
+    assert get_decision_text() == "lägga protokollet från den 7 oktober 2016 till handlingarna"
+    summoning.cancel_meeting(
+        db_session, actor=None, meeting=previous_meeting, reason="Hölls aldrig"
+    )
+    assert "7 oktober" not in get_decision_text()
 
 
-def test_what_was_a_committees_first_meeting_lays_the_minutes_of_a_newer_first_one_to_the_files(
+def test_committee_meeting_gets_a_previous_minutes_item_when_an_earlier_one_is_added(
     db_session, world
 ):
     committee = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
@@ -127,7 +135,7 @@ def test_what_was_a_committees_first_meeting_lays_the_minutes_of_a_newer_first_o
     assert "Föregående protokoll" not in headings(september)
     august = planned(AUGUST)
     assert "Föregående protokoll" not in headings(august)
-    assert said(db_session, september) == (
+    assert get_previous_minutes_clause(db_session, september) == (
         "lägga protokollet från den 25 augusti 2017 till handlingarna"
     )
     later = planned(date(2017, 10, 20))
@@ -137,10 +145,12 @@ def test_what_was_a_committees_first_meeting_lays_the_minutes_of_a_newer_first_o
 def test_a_committee_gets_no_second_item_on_the_previous_minutes(db_session, world, director):
     body = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
     later = make.create_meeting(db_session, world, body_id=body.id, held_on=SEPTEMBER)
-    own = StandingPart.PREVIOUS_MINUTES
-    add_item(db_session, actor=director, meeting=later, heading="Protokoll", standing=own)
+    previous_minutes = StandingPart.PREVIOUS_MINUTES
+    add_item(
+        db_session, actor=director, meeting=later, heading="Protokoll", standing=previous_minutes
+    )
 
     make.create_meeting(db_session, world, body_id=body.id, held_on=JUNE)
 
     rows = agenda.load_agenda(db_session, later.id)
-    assert [row.heading for row in rows if row.standing is own] == ["Protokoll"]
+    assert [row.heading for row in rows if row.standing is previous_minutes] == ["Protokoll"]

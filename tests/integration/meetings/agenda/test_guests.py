@@ -24,16 +24,14 @@ def invite(db_session, director, seed):
     """Return a function that sets the guests invited besides the original invitees."""
     before = [(row.person_id, row.part) for row in sending.list_invitees(db_session, seed)]
 
-    def do(*people):
-        invited = [*before, *((one.id, InviteePart.OTHER) for one in people)]
+    def set_guests(*people):
+        invited = [*before, *((person.id, InviteePart.OTHER) for person in people)]
         planning.set_invitees(db_session, actor=director, meeting=seed, invited=invited)
 
-    return do
+    return set_guests
 
 
-def test_one_more_guest_gets_the_summons_and_nobody_else_a_letter(
-    office, db_session, world, seed, invite, guest, outbox
-):
+def test_only_the_added_guest_is_emailed(office, db_session, world, seed, invite, guest, outbox):
     first = make.send_summons(db_session, world, seed)
     reader = world.board_users[2].person_id
     summoning.record_opening(db_session, summons_id=first.id, person_id=reader)
@@ -44,14 +42,14 @@ def test_one_more_guest_gets_the_summons_and_nobody_else_a_letter(
 
     office.post(f"{DAY}/kallelse", data=page.form())
 
-    (letter,) = outbox()[before:]
-    assert letter.recipient == "siv@revision.example"
+    (email,) = outbox()[before:]
+    assert email.recipient == "siv@revision.example"
     newest = sending.find_last_summons(db_session, seed.id)
     assert len(newest.recipients) == 13, "all of them have the summons"
     assert sending.find_opened_at(db_session, summons_id=newest.id, person_id=reader)
 
 
-def test_whoever_is_called_no_more_to_a_moved_meeting_is_not_told_that_it_is_held(
+def test_guest_removed_from_a_moved_meeting_is_notified_of_the_move(
     db_session, world, seed, invite, guest, outbox
 ):
     invite(guest)
@@ -61,13 +59,11 @@ def test_whoever_is_called_no_more_to_a_moved_meeting_is_not_told_that_it_is_hel
 
     make.send_summons(db_session, world, seed)
 
-    letter = [one for one in outbox() if one.recipient == "siv@revision.example"][-1]
-    assert "24 februari 2017. Sammanträdet är flyttat till en annan dag" in letter.body
+    last_email = [email for email in outbox() if email.recipient == "siv@revision.example"][-1]
+    assert "24 februari 2017. Sammanträdet är flyttat till en annan dag" in last_email.body
 
 
-def test_a_removed_guest_is_told_and_the_others_are_left_in_peace(
-    db_session, world, seed, invite, guest, outbox
-):
+def test_only_the_removed_guest_is_notified(db_session, world, seed, invite, guest, outbox):
     invite(guest)
     make.send_summons(db_session, world, seed)
     before = len(outbox())
@@ -75,15 +71,15 @@ def test_a_removed_guest_is_told_and_the_others_are_left_in_peace(
 
     make.send_summons(db_session, world, seed)
 
-    (letter,) = outbox()[before:]
-    assert letter.recipient == "siv@revision.example"
-    assert letter.heading.startswith("Du kallas inte längre")
-    assert "Sammanträdet hålls, men" in letter.body
-    assert "METHOD:CANCEL" in letter.calendar
-    assert letter.attachments == []
+    (email,) = outbox()[before:]
+    assert email.recipient == "siv@revision.example"
+    assert email.heading.startswith("Du kallas inte längre")
+    assert "Sammanträdet hålls, men" in email.body
+    assert "METHOD:CANCEL" in email.calendar
+    assert email.attachments == []
 
 
-def test_a_guest_removed_without_a_new_summons_is_told_when_the_meeting_is_cancelled(
+def test_guest_removed_without_a_new_summons_is_notified_of_cancellation(
     db_session, world, director, seed, invite, guest, outbox
 ):
     make.send_summons(db_session, world, seed)
@@ -94,9 +90,9 @@ def test_a_guest_removed_without_a_new_summons_is_told_when_the_meeting_is_cance
 
     summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
 
-    told = [letter.recipient for letter in outbox()[before:]]
-    assert len(told) == 13
-    assert "siv@revision.example" in told
+    recipients = [email.recipient for email in outbox()[before:]]
+    assert len(recipients) == 13
+    assert "siv@revision.example" in recipients
 
 
 def test_a_change_that_concerns_all_goes_to_all(db_session, world, seed, invite, guest, outbox):
@@ -110,7 +106,7 @@ def test_a_change_that_concerns_all_goes_to_all(db_session, world, seed, invite,
     assert len(outbox()[before:]) == 13
 
 
-def test_one_who_is_called_later_is_missed_and_gets_a_first_letter(
+def test_guest_added_later_is_flagged_and_gets_a_first_summons(
     app, office, db_session, world, seed, invite, guest, outbox
 ):
     make.send_summons(db_session, world, seed)
@@ -123,10 +119,12 @@ def test_one_who_is_called_later_is_missed_and_gets_a_first_letter(
     before = len(outbox())
     make.send_summons(db_session, world, seed)
 
-    letters = {letter.recipient: letter for letter in outbox()[before:]}
-    first = letters.pop("siv@revision.example")
-    assert first.heading.startswith("Kallelse: ")
-    assert "Du kallas till sammanträde." in first.body
-    assert "Det här är nytt" not in first.body
-    assert {one.heading.partition(":")[0] for one in letters.values()} == {"Reviderad kallelse"}
+    emails_by_recipient = {email.recipient: email for email in outbox()[before:]}
+    guest_email = emails_by_recipient.pop("siv@revision.example")
+    assert guest_email.heading.startswith("Kallelse: ")
+    assert "Du kallas till sammanträde." in guest_email.body
+    assert "Det här är nytt" not in guest_email.body
+    assert {email.heading.partition(":")[0] for email in emails_by_recipient.values()} == {
+        "Reviderad kallelse"
+    }
     assert "Skicka en reviderad kallelse" not in office.get("/oversikt").words

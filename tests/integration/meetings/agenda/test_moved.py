@@ -32,24 +32,22 @@ def moved(db_session, world, director, seed):
     return seed
 
 
-def test_every_link_in_a_letter_leads_to_the_meeting(as_user, world, moved):
+def test_links_to_former_dates_redirect_to_the_meeting(as_user, world, moved):
     member = as_user(world.board_users[2])
 
     for day in (DAY, "/sammantraden/2017-03-03"):
         for path in ("", "/kallelse", "/las-handlingar", "/bilaga/1?kallelse=1"):
-            answer = member.get(f"{day}{path}")
+            response = member.get(f"{day}{path}")
 
-            assert (answer.status_code, answer.location) == (302, f"{NOW}{path}"), day
-            assert member.get(answer.location).status_code == 200, (day, path)
+            assert (response.status_code, response.location) == (302, f"{NOW}{path}"), day
+            assert member.get(response.location).status_code == 200, (day, path)
 
 
-def test_a_day_that_never_had_a_meeting_is_still_no_page(as_user, world, moved):
+def test_date_that_never_had_a_meeting_is_not_found(as_user, world, moved):
     assert as_user(world.board_users[2]).get("/sammantraden/2017-03-04").status_code == 404
 
 
-def test_another_meeting_on_the_old_day_has_an_address_of_its_own(
-    as_user, db_session, world, moved
-):
+def test_new_meeting_on_the_old_date_gets_its_own_url(as_user, db_session, world, moved):
     make.create_meeting(db_session, world)
     member = as_user(world.board_users[2])
 
@@ -57,11 +55,11 @@ def test_another_meeting_on_the_old_day_has_an_address_of_its_own(
     assert member.get(f"{DAY}-2").status_code == 200
 
 
-def test_whoever_may_not_read_the_meeting_does_not_learn_its_new_day(as_user, world, moved):
-    answer = as_user(world.group_users[0]).get(DAY)
+def test_new_date_is_not_revealed_to_unauthorized_users(as_user, world, moved):
+    response = as_user(world.group_users[0]).get(DAY)
 
-    assert answer.status_code in {403, 404}
-    assert "2017-04-07" not in answer.text
+    assert response.status_code in {403, 404}
+    assert "2017-04-07" not in response.text
 
 
 def test_a_cancellation_names_the_day_that_people_were_called_to(
@@ -69,9 +67,9 @@ def test_a_cancellation_names_the_day_that_people_were_called_to(
 ):
     summoning.cancel_meeting(db_session, actor=director, meeting=moved, reason="Snöstorm")
 
-    letter = outbox()[-1]
-    assert letter.heading == "Inställt: Styrelsens sammanträde fredag den 24 februari 2017"
-    assert "sammanträde fredag den 24 februari 2017 är inställt." in letter.body
+    email = outbox()[-1]
+    assert email.heading == "Inställt: Styrelsens sammanträde fredag den 24 februari 2017"
+    assert "sammanträde fredag den 24 februari 2017 är inställt." in email.body
 
 
 def test_the_new_day_is_never_shown_with_the_old_hours(as_user, db_session, world, director, moved):

@@ -20,7 +20,7 @@ from tests.factories import meetings as make
 AGENDA = "/sammantraden/2017-02-24/dagordning"
 
 
-def offers_of(session, meeting):
+def list_offers(session, meeting):
     items = agenda.load_agenda(session, meeting.id, agenda.list_annexes(session, meeting.id))
     return services.list_offers(session, meeting, items)
 
@@ -29,7 +29,7 @@ def offers_of(session, meeting):
 def test_the_attested_minutes_are_attached_once_with_their_secrecy(
     db_session, world, as_user, secrecy
 ):
-    earlier, version = cycle.attested(db_session, world)
+    earlier, version = cycle.create_attested_minutes(db_session, world)
     earlier.items[-1].secrecy = secrecy
     meeting = make.create_meeting(db_session, world)
     office = as_user(world.director)
@@ -45,26 +45,26 @@ def test_the_attested_minutes_are_attached_once_with_their_secrecy(
     assert (annex.title, annex.secrecy) == ("Protokoll 2016-11-18", secrecy)
     item = agenda.get_item(db_session, meeting_id=meeting.id, item_id=annex.item_id)
     assert item.standing is StandingPart.PREVIOUS_MINUTES
-    assert offers_of(db_session, meeting) == []
+    assert list_offers(db_session, meeting) == []
     before = make.create_meeting(db_session, world, held_on=date(2016, 10, 3))
-    assert offers_of(db_session, before) == []
+    assert list_offers(db_session, before) == []
 
 
 def test_minutes_that_wait_for_signatures_are_not_offered(db_session, world):
-    cycle.frozen(db_session, world)
-    assert offers_of(db_session, make.create_meeting(db_session, world)) == []
+    cycle.create_frozen_minutes(db_session, world)
+    assert list_offers(db_session, make.create_meeting(db_session, world)) == []
 
 
 @pytest.mark.parametrize("marked", ["record", "case", "item"])
-def test_a_later_mark_keeps_the_attached_minutes_from_the_link(
+def test_later_secrecy_mark_hides_the_attached_minutes_from_the_link(
     db_session, world, director, client, marked
 ):
-    earlier, version = cycle.attested(db_session, world)
+    earlier, version = cycle.create_attested_minutes(db_session, world)
     meeting = make.create_meeting(db_session, world)
-    (offer,) = offers_of(db_session, meeting)
+    (offer,) = list_offers(db_session, meeting)
     offers.accept_offer(db_session, actor=director, meeting=meeting, key=offer.key)
     by_link.turn_on_links(db_session, actor=director)
-    sent = make.send_summons(db_session, world, meeting)
+    summons = make.send_summons(db_session, world, meeting)
     link = by_link.map_personal_links(db_session, meeting)[world.chair.person_id]
     db_session.commit()
     assert client.get(f"{link}/bilaga/1").status_code == 200
@@ -87,5 +87,6 @@ def test_a_later_mark_keeps_the_attached_minutes_from_the_link(
 
     assert client.get(f"{link}/bilaga/1").status_code == 404
     assert (
-        by_link.find_packet_obstacle(db_session, meeting, sent.data).code == "summons.packet_secret"
+        by_link.find_packet_obstacle(db_session, meeting, summons.data).code
+        == "summons.packet_secret"
     )

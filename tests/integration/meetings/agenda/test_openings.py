@@ -27,12 +27,12 @@ def member(as_user, world):
     return as_user(world.board_users[4])
 
 
-def row_of(db_session, sent, user):
-    rows = sending.list_deliveries(db_session, sent.id)
+def get_delivery(db_session, summons, user):
+    rows = sending.list_deliveries(db_session, summons.id)
     return next(row for row in rows if row.person_id == user.person_id)
 
 
-def revise(db_session, director, world, seed, heading="Nytt ärende"):
+def send_revised_summons(db_session, director, world, seed, heading="Nytt ärende"):
     agenda.add_item(db_session, actor=director, meeting=seed, heading=heading)
     return make.send_summons(db_session, world, seed)
 
@@ -43,26 +43,26 @@ class TestOpening:
         self, member, db_session, world, seed, clock, path
     ):
         sent = make.send_summons(db_session, world, seed)
-        assert row_of(db_session, sent, world.board_users[4]).opened_at is None
+        assert get_delivery(db_session, sent, world.board_users[4]).opened_at is None
 
         moment = clock.move(hours=2)
         member.get(DAY + path)
         clock.move(hours=2)
         member.get(DAY + path)
 
-        assert row_of(db_session, sent, world.board_users[4]).opened_at == moment
-        assert row_of(db_session, sent, world.board_users[5]).opened_at is None
+        assert get_delivery(db_session, sent, world.board_users[4]).opened_at == moment
+        assert get_delivery(db_session, sent, world.board_users[5]).opened_at is None
 
-    def test_the_first_time_stays(self, db_session, world, seed, clock):
-        sent = make.send_summons(db_session, world, seed)
+    def test_first_opening_time_is_kept(self, db_session, world, seed, clock):
+        summons = make.send_summons(db_session, world, seed)
         person_id = world.board_users[4].person_id
         first = clock.move(hours=1)
         for _ in range(2):
-            summoning.record_opening(db_session, summons_id=sent.id, person_id=person_id)
+            summoning.record_opening(db_session, summons_id=summons.id, person_id=person_id)
             clock.move(hours=1)
 
-        found = sending.find_opened_at(db_session, summons_id=sent.id, person_id=person_id)
-        assert found == first
+        opened_at = sending.find_opened_at(db_session, summons_id=summons.id, person_id=person_id)
+        assert opened_at == first
 
     def test_a_busy_database_keeps_nobody_from_reading(
         self, member, db_session, world, seed, monkeypatch
@@ -85,8 +85,8 @@ class TestOpening:
         make.send_summons(db_session, world, seed)
         clock.stop("2017-02-15T13:30")
         member.get(f"{DAY}/kallelse")
-        revise(db_session, director, world, seed, "Första tillägget")
-        revise(db_session, director, world, seed, "Andra tillägget")
+        send_revised_summons(db_session, director, world, seed, "Första tillägget")
+        send_revised_summons(db_session, director, world, seed, "Andra tillägget")
 
         words = member.get(f"{DAY}/kallelse").words
         assert "Nytt sedan du läste ons 15 feb 2017 kl. 13.30" in words
@@ -106,7 +106,7 @@ class TestDelivery:
         world.board_users[9].person.email = ""
         make.send_summons(db_session, world, seed)
         as_user(world.board_users[6]).get(f"{DAY}/kallelse")
-        sent = revise(db_session, director, world, seed)
+        sent = send_revised_summons(db_session, director, world, seed)
         mails = {m.recipient: m for m in outbox() if m.subject_id == sent.id}
         people = world.board_users
         mails[people[4].person.email].sent_at = clock.move(minutes=1)
@@ -128,19 +128,19 @@ class TestDelivery:
             assert expected in words
         assert "Mottagare av kallelsen" not in member.get(f"{DAY}/kallelse").words
 
-    def test_how_many_recipients_there_are_costs_no_more_statements(
+    def test_summons_page_stays_within_its_statement_budget(
         self, office, db_session, world, seed, counting
     ):
         make.send_summons(db_session, world, seed)
         db_session.commit()
-        with counting() as seen:
+        with counting() as statements:
             office.get(f"{DAY}/kallelse")
 
-        assert len(seen) <= 30  # three of them ask whether the packet may go by mail
+        assert len(statements) <= 30  # three of them ask whether the packet may go by mail
 
 
 class TestMissing:
-    def test_what_is_missing_leads_to_where_it_is_put_right(
+    def test_each_warning_links_to_the_page_that_fixes_it(
         self, client, sign_in, db_session, world, seed, clock, director
     ):
         clock.stop("2017-02-20T09:00")
@@ -153,7 +153,7 @@ class TestMissing:
         page = client.get(f"{DAY}/kallelse")
 
         links = {a.text: a.get("href") for a in page.tree.iter("a") if a.text}
-        wanted = {
+        expected_links = {
             "Kallelsen skulle ha skickats senast 2017-02-17. Den kan skickas ändå": "#skicka",
             "Ärende 9 nämner en bilaga, men ingen fil är tillagd": (
                 f"{DAY}/dagordning?oppen={item.id}#arende-{item.id}"
@@ -162,10 +162,10 @@ class TestMissing:
                 f"/forbundet/personer/{person.id}"
             ),
         }
-        for text, href in wanted.items():
-            found = next((value for key, value in links.items() if text in key), None)
-            assert found is not None, text
-            assert found.endswith(href.rpartition("/")[2]), (text, found)
+        for text, href in expected_links.items():
+            actual_href = next((value for key, value in links.items() if text in key), None)
+            assert actual_href is not None, text
+            assert actual_href.endswith(href.rpartition("/")[2]), (text, actual_href)
 
 
 class TestReminder:
@@ -192,17 +192,17 @@ class TestReminder:
 
         assert member.post(f"{DAY}/kallelse/paminnelse", data=form).status_code in {400, 403}
 
-    def test_rule_sum_only_those_who_have_not_opened_are_reminded_and_only_once(
+    def test_rule_sum_unopened_summons_is_reminded_of_only_once(
         self, app, member, db_session, world, director, seed, clock, outbox
     ):
         world.board_users[9].person.email = ""
-        sent = make.send_summons(db_session, world, seed)
+        summons = make.send_summons(db_session, world, seed)
         summoning.set_reminder(db_session, actor=director, meeting=seed, enabled=True)
         member.get(f"{DAY}/kallelse")
         informed = {p.email for p in sending.load_convened(db_session, seed).for_information}
         waiting = {
             row.email
-            for row in sending.list_deliveries(db_session, sent.id)
+            for row in sending.list_deliveries(db_session, summons.id)
             if row.email and row.opened_at is None and row.email not in informed
         }
 
@@ -254,21 +254,23 @@ class TestReminder:
     def test_when_everybody_but_one_has_opened_that_one_is_reminded(
         self, db_session, world, director, seed, clock, outbox
     ):
-        sent = make.send_summons(db_session, world, seed)
+        summons = make.send_summons(db_session, world, seed)
         summoning.set_reminder(db_session, actor=director, meeting=seed, enabled=True)
         last = world.board_users[4].person_id
-        for row in sending.list_deliveries(db_session, sent.id):
+        for row in sending.list_deliveries(db_session, summons.id):
             if row.person_id != last:
                 db_session.add(
                     SummonsOpening(
-                        summons_id=sent.id, person_id=row.person_id, first_at=clock.move(minutes=1)
+                        summons_id=summons.id,
+                        person_id=row.person_id,
+                        first_at=clock.move(minutes=1),
                     )
                 )
         clock.stop("2017-02-22T08:00")
         summoning.remind_unopened(db_session)
 
-        (one,) = [m for m in outbox() if m.subject_type == summoning.REMINDER_SUBJECT_TYPE]
-        assert one.recipient == world.board_users[4].person.email
+        (reminder,) = [m for m in outbox() if m.subject_type == summoning.REMINDER_SUBJECT_TYPE]
+        assert reminder.recipient == world.board_users[4].person.email
         assert (
             db_session.scalars(
                 select(AuditEntry.sentence).where(AuditEntry.action == "meeting.reminded")
@@ -276,9 +278,7 @@ class TestReminder:
             == "påminde en person som inte hade öppnat kallelsen"
         )
 
-    def test_who_has_left_the_board_is_not_reminded(
-        self, db_session, world, director, seed, clock, outbox
-    ):
+    def test_former_member_is_not_reminded(self, db_session, world, director, seed, clock, outbox):
         make.send_summons(db_session, world, seed)
         summoning.set_reminder(db_session, actor=director, meeting=seed, enabled=True)
         person = world.board_users[4].person

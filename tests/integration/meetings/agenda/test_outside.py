@@ -30,7 +30,7 @@ def office_at(clock, as_user, world):
     return sign_in
 
 
-def record(office, sent_on):
+def record_outside_summons(office, sent_on):
     return office.post(OUTSIDE, data={"sent_on": sent_on, "method": "post", "after_version": "0"})
 
 
@@ -40,7 +40,7 @@ def test_the_recorded_day_decides_and_no_mail_follows(
 ):
     office = office_at("2017-02-23T10:00")
     summoning.set_reminder(db_session, actor=director, meeting=meeting, enabled=True)
-    assert [record(office, sent_on).status_code for _ in range(2)] == [303, 303]
+    assert [record_outside_summons(office, sent_on).status_code for _ in range(2)] == [303, 303]
 
     (summons,) = sending.list_summonses(db_session, meeting.id)
     day = date.fromisoformat(sent_on)
@@ -60,16 +60,16 @@ def test_the_recorded_day_decides_and_no_mail_follows(
 
 
 @pytest.mark.parametrize("sent_on", ["2017-02-21", "", "snart"])
-def test_a_day_that_has_not_been_is_refused(db_session, meeting, office_at, sent_on):
+def test_future_or_invalid_sending_date_is_refused(db_session, meeting, office_at, sent_on):
     office = office_at("2017-02-20T10:00")
-    assert record(office, sent_on).status_code == 422
+    assert record_outside_summons(office, sent_on).status_code == 422
     assert sending.find_last_summons(db_session, meeting.id) is None
 
 
 def test_a_revision_from_klubba_goes_to_everybody(
     db_session, world, director, meeting, office, outbox
 ):
-    record(office, "2017-01-02")
+    record_outside_summons(office, "2017-01-02")
     agenda.add_item(db_session, actor=director, meeting=meeting, heading="Nytt avtal")
     make.send_summons(db_session, world, meeting)
     everybody = sending.load_convened(db_session, meeting).everybody
@@ -102,7 +102,7 @@ def test_last_weeks_meeting_goes_straight_to_its_minutes(
     assert not outbox()
 
 
-def test_a_meeting_needs_to_be_over_and_to_have_had_members(db_session, meeting, office_at):
+def test_marking_as_held_requires_a_past_meeting_with_members(db_session, meeting, office_at):
     def post(now):
         return office_at(now).post(f"{MEETING}/hallet", data=HOURS).status_code
 

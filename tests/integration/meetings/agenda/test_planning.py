@@ -22,9 +22,9 @@ from tests.factories import meetings as make
 from tests.factories.people import create_person
 
 
-def values(meeting, **changed):
+def get_meeting_fields(meeting, **overrides):
     names = ("held_on", "starts_at", "ends_at", "place", "details", "digital_link", "convener_id")
-    return {name: getattr(meeting, name) for name in names} | changed
+    return {name: getattr(meeting, name) for name in names} | overrides
 
 
 def test_a_new_meeting_opens_a_case_and_gets_the_fixed_items(db_session, meeting):
@@ -46,9 +46,7 @@ def test_a_new_meeting_opens_a_case_and_gets_the_fixed_items(db_session, meeting
     assert items[5].standing is StandingPart.OTHER_QUESTIONS
 
 
-def test_the_next_meeting_lays_the_minutes_of_the_one_before_to_the_files(
-    db_session, world, meeting
-):
+def test_next_meeting_proposes_to_file_the_previous_minutes(db_session, world, meeting):
     later = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
 
     assert agenda.load_agenda(db_session, later.id)[2].clauses == (
@@ -102,7 +100,7 @@ def test_somebody_seated_and_invited_is_called_once(db_session, world, director,
         ({}, "meeting.same_day", "held_on"),
     ],
 )
-def test_a_meeting_that_cannot_be_is_refused_beside_its_field(
+def test_invalid_meeting_is_refused_with_a_field_error(
     db_session, world, meeting, wrong, code, field
 ):
     with pytest.raises(DomainError) as refusal:
@@ -117,7 +115,7 @@ def test_a_change_is_kept_in_the_log_with_what_was_before(db_session, director, 
         actor=director,
         meeting=meeting,
         version=meeting.version_id,
-        **values(meeting, place="Norsjö", starts_at=time(10), details="Lunch kl. 12"),
+        **get_meeting_fields(meeting, place="Norsjö", starts_at=time(10), details="Lunch kl. 12"),
     )
 
     event = sending.load_history(db_session, meeting).events[0]
@@ -128,31 +126,33 @@ def test_a_change_is_kept_in_the_log_with_what_was_before(db_session, director, 
 def test_saving_without_a_change_writes_nothing(db_session, director, meeting):
     before = sending.load_history(db_session, meeting)
 
-    planning.edit_meeting(db_session, actor=director, meeting=meeting, version=0, **values(meeting))
+    planning.edit_meeting(
+        db_session, actor=director, meeting=meeting, version=0, **get_meeting_fields(meeting)
+    )
 
     assert sending.load_history(db_session, meeting) == before
 
 
-def test_the_one_change_of_who_calls_is_told(db_session, director, meeting):
+def test_changing_only_the_convener_is_logged(db_session, director, meeting):
     planning.edit_meeting(
         db_session,
         actor=director,
         meeting=meeting,
         version=meeting.version_id,
-        **values(meeting, convener_id=director.person_id),
+        **get_meeting_fields(meeting, convener_id=director.person_id),
     )
 
     assert sending.load_history(db_session, meeting).events[0].sentence == "ändrade sammankallande"
 
 
-def test_two_who_change_the_place_are_both_told(db_session, director, meeting):
+def test_concurrent_change_of_place_raises_a_conflict(db_session, director, meeting):
     stale = meeting.version_id
     planning.edit_meeting(
         db_session,
         actor=director,
         meeting=meeting,
         version=stale,
-        **values(meeting, place="Norsjö"),
+        **get_meeting_fields(meeting, place="Norsjö"),
     )
     db_session.flush()
 
@@ -162,7 +162,7 @@ def test_two_who_change_the_place_are_both_told(db_session, director, meeting):
             actor=director,
             meeting=meeting,
             version=stale,
-            **values(meeting, place="Malå", starts_at=time(10)),
+            **get_meeting_fields(meeting, place="Malå", starts_at=time(10)),
         )
 
     assert conflict.value.fields == (
@@ -180,7 +180,7 @@ def test_a_meeting_may_keep_its_own_day_but_not_take_anothers(db_session, world,
             actor=director,
             meeting=meeting,
             version=meeting.version_id,
-            **values(meeting, held_on=date(2017, 4, 21)),
+            **get_meeting_fields(meeting, held_on=date(2017, 4, 21)),
         )
 
     assert refusal.value.code == "meeting.same_day"
@@ -204,25 +204,29 @@ def test_the_case_follows_the_meeting_to_another_day_unless_it_has_a_name_of_its
         actor=director,
         meeting=meeting,
         version=meeting.version_id,
-        **values(meeting, held_on=date(2017, 2, 27)),
+        **get_meeting_fields(meeting, held_on=date(2017, 2, 27)),
     )
 
     assert register_queries.get_case(db_session, meeting.case_id).heading == afterwards
 
 
-def begun(db_session, world, meeting):
+def open_meeting(db_session, world, meeting):
     make.send_summons(db_session, world, meeting)
     services.transition_meeting(
         db_session, actor=None, meeting=meeting, event=MeetingEvent.OPEN, sentence="öppnade"
     )
 
 
-def test_when_the_meeting_has_begun_its_facts_stand(db_session, world, director, meeting):
-    begun(db_session, world, meeting)
+def test_meeting_cannot_be_edited_after_it_has_begun(db_session, world, director, meeting):
+    open_meeting(db_session, world, meeting)
 
     for act in (
         lambda: planning.edit_meeting(
-            db_session, actor=director, meeting=meeting, version=0, **values(meeting, place="X")
+            db_session,
+            actor=director,
+            meeting=meeting,
+            version=0,
+            **get_meeting_fields(meeting, place="X"),
         ),
         lambda: planning.set_invitees(db_session, actor=director, meeting=meeting, invited=[]),
     ):
@@ -249,10 +253,10 @@ def test_invitees_are_exactly_those_that_were_chosen(db_session, world, director
     assert len(sending.load_history(db_session, meeting).events) == events
 
 
-def test_minutes_take_the_meeting_a_step_on_and_the_log_tells(db_session, world, meeting):
-    begun(db_session, world, meeting)
+def test_opening_changes_the_meeting_state_and_is_logged(db_session, world, meeting):
+    open_meeting(db_session, world, meeting)
 
-    story = sending.load_history(db_session, meeting)
+    history = sending.load_history(db_session, meeting)
     assert meeting.state is MeetingState.IN_SESSION
-    assert story.events[0].sentence == "öppnade"
-    assert MeetingEvent.OPEN in story.taken
+    assert history.events[0].sentence == "öppnade"
+    assert MeetingEvent.OPEN in history.taken

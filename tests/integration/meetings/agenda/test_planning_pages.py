@@ -25,7 +25,7 @@ class TestPlanning:
         assert "Skriv dagordningen" in page.words
         assert queries.get_meeting_on(db_session, date(2017, 2, 24)).details == "Lunch kl. 12"
 
-    def test_the_form_suggests_oneself_as_the_one_who_calls(self, office, world):
+    def test_form_suggests_the_current_user_as_convener(self, office, world):
         page = office.get("/sammantraden/nytt")
 
         assert page.value("convener_id") == str(world.director.person_id)
@@ -48,13 +48,13 @@ class TestPlanning:
         assert answer.location.endswith("/sammantraden/2017-02-27")
         assert queries.get_meeting_on(db_session, date(2017, 2, 27)).id == meeting.id
 
-    def test_two_who_change_the_place_see_both(self, office, as_user, world, meeting):
-        other = as_user(world.administrator)
-        mine = office.get(f"{DAY}/andra").form()
-        theirs = other.get(f"{DAY}/andra").form()
-        other.post(f"{DAY}/andra", data=theirs | {"place": "Norsjö kommunalhus"})
+    def test_concurrent_change_of_place_shows_both_values(self, office, as_user, world, meeting):
+        colleague = as_user(world.administrator)
+        own_form = office.get(f"{DAY}/andra").form()
+        colleague_form = colleague.get(f"{DAY}/andra").form()
+        colleague.post(f"{DAY}/andra", data=colleague_form | {"place": "Norsjö kommunalhus"})
 
-        page = office.post(f"{DAY}/andra", data=mine | {"place": "Malå"})
+        page = office.post(f"{DAY}/andra", data=own_form | {"place": "Malå"})
 
         assert page.status_code == 409
         assert "Norsjö kommunalhus" in page.words
@@ -83,13 +83,13 @@ class TestPlanning:
         assert "18 nov 2016" not in words
         assert "fre 18 nov 2016" in office.get("/sammantraden?ar=2016").words
 
-    def test_the_day_itself_is_named_and_what_is_done_begins_with_the_latest(
+    def test_todays_meeting_is_labelled_and_finished_ones_are_listed_newest_first(
         self, office, db_session, world, clock
     ):
         for day in (date(2017, 1, 20), date(2017, 2, 3), clock.stop("2017-02-15 08:00").date()):
-            made = make.create_meeting(db_session, world, held_on=day)
+            meeting = make.create_meeting(db_session, world, held_on=day)
             if day < date(2017, 2, 15):
-                made.state = MeetingState.FINAL
+                meeting.state = MeetingState.FINAL
 
         words = office.get("/sammantraden").words
 
@@ -97,13 +97,15 @@ class TestPlanning:
         assert words.index("fre 3 feb 2017") < words.index("fre 20 jan 2017")
 
     @pytest.mark.parametrize("year", ["0", "99999999", "x", "1999"])
-    def test_a_year_without_meetings_says_what_comes_here(self, office, year):
+    def test_year_without_meetings_shows_the_empty_state(self, office, year):
         page = office.get(f"/sammantraden?ar={year}")
 
         assert page.status_code == 200
         assert "Inga sammanträden" in page.words
 
-    def test_cancelling_asks_first_and_tells_how_many(self, office, db_session, world, seed):
+    def test_cancel_confirmation_shows_the_number_of_recipients(
+        self, office, db_session, world, seed
+    ):
         make.send_summons(db_session, world, seed)
         page = office.get(f"{DAY}/stall-in")
         assert "De 12 som har fått kallelsen" in page.words

@@ -29,28 +29,28 @@ def test_the_revised_summons_says_that_the_meeting_is_held(
     db_session, world, director, seed, outbox
 ):
     make.send_summons(db_session, world, seed)
-    first = outbox()[-1]
+    first_email = outbox()[-1]
     cancel(db_session, director, seed)
 
     assert reinstate(db_session, director, seed) == []
     assert (seed.state, seed.cancelled_because) == (MeetingState.DRAFTING, "")
-    sent = len(outbox())
+    sent_count = len(outbox())
     make.send_summons(db_session, world, seed)
 
-    letters = outbox()[sent:]
-    assert len(letters) == 12
-    assert all("- Sammanträdet hålls. Beskedet om att det är" in one.body for one in letters)
-    assert letters[-1].calendar_method == "REQUEST"
-    assert "SEQUENCE:2" in letters[-1].calendar
-    uid = next(line for line in first.calendar.splitlines() if line.startswith("UID"))
-    assert uid in letters[-1].calendar
+    emails = outbox()[sent_count:]
+    assert len(emails) == 12
+    assert all("- Sammanträdet hålls. Beskedet om att det är" in email.body for email in emails)
+    assert emails[-1].calendar_method == "REQUEST"
+    assert "SEQUENCE:2" in emails[-1].calendar
+    uid = next(line for line in first_email.calendar.splitlines() if line.startswith("UID"))
+    assert uid in emails[-1].calendar
 
 
-def test_everybody_is_asked_anew_whether_they_come(db_session, world, director, seed):
+def test_reinstating_clears_all_replies(db_session, world, director, seed):
     make.send_summons(db_session, world, seed)
-    person = list_reply_entities(db_session, seed.id)[0].person_id
+    person_id = list_reply_entities(db_session, seed.id)[0].person_id
     give_answer(
-        db_session, actor=director, meeting=seed, person_id=person, answer=ReplyAnswer.ABSENT
+        db_session, actor=director, meeting=seed, person_id=person_id, answer=ReplyAnswer.ABSENT
     )
     cancel(db_session, director, seed)
 
@@ -61,7 +61,7 @@ def test_everybody_is_asked_anew_whether_they_come(db_session, world, director, 
 
 @pytest.fixture
 def matter(db_session, world, director, meeting):
-    made = services.enqueue_matter(
+    waiting_matter = services.enqueue_matter(
         db_session,
         actor=director,
         body_id=world.board.id,
@@ -69,44 +69,48 @@ def matter(db_session, world, director, meeting):
         kind=ItemKind.DECISION,
         heading="Budget",
     )
-    waiting.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=made.id)
-    return made
+    waiting.take_up_matter(
+        db_session, actor=director, meeting=meeting, waiting_id=waiting_matter.id
+    )
+    return waiting_matter
 
 
-def headings(session, meeting):
+def list_headings(session, meeting):
     return [item.heading for item in agenda.load_agenda(session, meeting.id)]
 
 
-def test_what_waited_again_is_taken_back(db_session, world, director, meeting, matter):
+def test_requeued_matter_returns_to_the_agenda(db_session, world, director, meeting, matter):
     cancel(db_session, director, meeting)
 
     assert reinstate(db_session, director, meeting) == []
 
-    assert "Budget" in headings(db_session, meeting)
+    assert "Budget" in list_headings(db_session, meeting)
     assert not queries.list_waiting_matters(db_session, body_id=world.board.id, day=meeting.held_on)
 
 
-def test_what_has_been_taken_up_elsewhere_stays_there(db_session, world, director, meeting, matter):
+def test_matter_taken_up_by_another_meeting_stays_there(
+    db_session, world, director, meeting, matter
+):
     cancel(db_session, director, meeting)
     other = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
     waiting.take_up_matter(db_session, actor=director, meeting=other, waiting_id=matter.id)
 
     assert reinstate(db_session, director, meeting) == ["Budget"]
 
-    assert "Budget" not in headings(db_session, meeting)
-    assert "Budget" in headings(db_session, other)
+    assert "Budget" not in list_headings(db_session, meeting)
+    assert "Budget" in list_headings(db_session, other)
 
 
-def test_the_next_meeting_names_it_as_the_one_before(db_session, world, director, meeting):
+def test_next_meeting_names_the_reinstated_one_as_previous(db_session, world, director, meeting):
     later = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
     cancel(db_session, director, meeting)
-    said = [item.clauses for item in agenda.load_agenda(db_session, later.id)]
-    assert ("lägga föregående protokoll till handlingarna",) in said
+    clauses = [item.clauses for item in agenda.load_agenda(db_session, later.id)]
+    assert ("lägga föregående protokoll till handlingarna",) in clauses
 
     reinstate(db_session, director, meeting)
 
-    said = [item.clauses for item in agenda.load_agenda(db_session, later.id)]
-    assert ("lägga protokollet från den 24 februari 2017 till handlingarna",) in said
+    clauses = [item.clauses for item in agenda.load_agenda(db_session, later.id)]
+    assert ("lägga protokollet från den 24 februari 2017 till handlingarna",) in clauses
 
 
 def test_only_a_cancelled_meeting_is_reinstated(db_session, director, meeting):
@@ -114,7 +118,7 @@ def test_only_a_cancelled_meeting_is_reinstated(db_session, director, meeting):
         reinstate(db_session, director, meeting)
 
 
-def test_the_office_does_it_with_one_button(office, db_session, world, seed):
+def test_office_reinstates_a_meeting_with_one_button(office, db_session, world, seed):
     make.send_summons(db_session, world, seed)
     office.post(f"{DAY}/stall-in", data={"reason": "Fel dag"})
     assert "Håll sammanträdet ändå" in office.get(DAY).words
@@ -127,7 +131,7 @@ def test_the_office_does_it_with_one_button(office, db_session, world, seed):
     assert "Sammanträdet hålls." in office.get(f"{DAY}/kallelse").words
 
 
-def test_the_members_go_on_reading_what_was_sent(office, as_user, db_session, world, seed):
+def test_members_can_still_read_the_sent_summons(office, as_user, db_session, world, seed):
     make.send_summons(db_session, world, seed)
     office.post(f"{DAY}/stall-in", data={"reason": "Fel dag"})
     office.post(f"{DAY}/hall-anda")

@@ -17,13 +17,13 @@ DAY = "/sammantraden/2016-11-18"
 
 @pytest.fixture
 def office(new_client, sign_in, world):
-    made = new_client()
-    sign_in(made, world.director)
-    return made
+    browser = new_client()
+    sign_in(browser, world.director)
+    return browser
 
 
-def test_an_item_comes_back_with_its_text_proposal_case_and_annexes(db_session, world, office):
-    meeting = cycle.summoned(db_session, world)
+def test_item_is_restored_with_its_text_proposal_case_and_annexes(db_session, world, office):
+    meeting = cycle.create_summoned_meeting(db_session, world)
     item = next(row for row in agenda.load_agenda(db_session, meeting.id) if row.case_id)
     annexes.add_annex(
         db_session,
@@ -43,38 +43,52 @@ def test_an_item_comes_back_with_its_text_proposal_case_and_annexes(db_session, 
     form = next(f for f in page.tree.find(".//main").iter("form"))
     office.post(form.get("action"))
 
-    back = next(row for row in agenda.load_agenda(db_session, meeting.id) if row.case_id)
-    assert (back.heading, back.kind, back.clauses) == (item.heading, item.kind, item.clauses)
-    assert back.case_id == item.case_id
-    assert [paper.title for paper in back.annexes] == ["Underlag"]
+    restored = next(row for row in agenda.load_agenda(db_session, meeting.id) if row.case_id)
+    assert (restored.heading, restored.kind, restored.clauses) == (
+        item.heading,
+        item.kind,
+        item.clauses,
+    )
+    assert restored.case_id == item.case_id
+    assert [paper.title for paper in restored.annexes] == ["Underlag"]
     assert "Inget är borttaget" in office.get(f"{DAY}/borttaget").words
     assert office.post(form.get("action")).status_code == 404
 
 
-def test_a_paragraph_comes_back_with_what_was_written_in_it(db_session, world, office):
-    meeting = cycle.drafted(db_session, world)
-    one = next(p for p in cycle.facts(db_session, meeting).paragraphs if p.case_id)
+def test_paragraph_is_restored_with_its_content(db_session, world, office):
+    meeting = cycle.create_closed_meeting(db_session, world)
+    paragraph = next(
+        p for p in cycle.load_minutes_facts(db_session, meeting).paragraphs if p.case_id
+    )
     writing.remove_paragraph(
-        db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=one.id
+        db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id
     )
     db_session.commit()
 
     page = office.get(f"{DAY}/borttaget")
-    assert one.clauses[0] in page.words
+    assert paragraph.clauses[0] in page.words
     office.post(next(f for f in page.tree.find(".//main").iter("form")).get("action"))
 
-    back = next(p for p in cycle.facts(db_session, meeting).paragraphs if p.case_id)
-    assert (back.heading, back.clauses, back.annexes) == (one.heading, one.clauses, one.annexes)
+    restored = next(
+        p for p in cycle.load_minutes_facts(db_session, meeting).paragraphs if p.case_id
+    )
+    assert (restored.heading, restored.clauses, restored.annexes) == (
+        paragraph.heading,
+        paragraph.clauses,
+        paragraph.annexes,
+    )
 
 
-def test_an_item_that_was_summoned_to_comes_back_in_its_place_with_nothing_to_tell(
+def test_item_in_a_sent_summons_is_restored_in_place_without_counting_as_a_change(
     db_session, world, office
 ):
-    meeting = cycle.summoned(db_session, world)
-    given = {"actor": cycle.office(world), "meeting": meeting}
+    meeting = cycle.create_summoned_meeting(db_session, world)
+    common_args = {"actor": cycle.office(world), "meeting": meeting}
     item = agenda.load_agenda(db_session, meeting.id)[2]
-    annexes.add_annex(db_session, **given, item_id=item.id, filename="Skäl.txt", content=b"Text")
-    summoning.send_summons(db_session, **given, after_version=1, late_accepted=True)
+    annexes.add_annex(
+        db_session, **common_args, item_id=item.id, filename="Skäl.txt", content=b"Text"
+    )
+    summoning.send_summons(db_session, **common_args, after_version=1, late_accepted=True)
     before = [(row.label, row.heading) for row in agenda.load_agenda(db_session, meeting.id)]
     db_session.commit()
     office.post(f"{DAY}/dagordning/{item.id}/ta-bort")

@@ -28,20 +28,20 @@ def summoned(office, meeting):
 def link(db_session, summoned):
     """Return a function that gives the reply URL in a user's e-mail."""
 
-    def of(user):
+    def build_reply_url(user):
         token = replying.build_reply_key(summoned.id, user.person_id, summoned.held_on)
         return f"/sammantraden/svar/{token}"
 
-    return of
+    return build_reply_url
 
 
-def answer_of(session, meeting, user):
+def get_reply(session, meeting, user):
     rows = queries.list_replies(session, meeting.id)
     return next(row for row in rows if row.person_id == user.person_id)
 
 
 class TestByLink:
-    def test_the_letters_link_answers_nothing_and_shows_no_more_than_the_letter(
+    def test_opening_the_link_records_no_answer_and_reveals_no_more_than_the_email(
         self, new_client, db_session, world, summoned, link, outbox
     ):
         (mail,) = [m for m in outbox() if m.recipient == world.chair.person.email]
@@ -53,7 +53,7 @@ class TestByLink:
         assert "Svar från Bo Almqvist" in page.words
         assert "noindex" in page.headers["X-Robots-Tag"]
         assert page.headers["Referrer-Policy"] == "same-origin"
-        assert answer_of(db_session, summoned, world.chair).answer is None
+        assert get_reply(db_session, summoned, world.chair).answer is None
 
         words = page.words
         others = [user.person.name for user in world.board_users[1:]]
@@ -61,7 +61,7 @@ class TestByLink:
         assert "Dagordning" not in words
 
     @pytest.mark.parametrize(
-        ("said", "word"),
+        ("answer", "label"),
         [
             ("attends", "Kommer"),
             ("distance", "Deltar på distans"),
@@ -69,17 +69,17 @@ class TestByLink:
         ],
     )
     def test_a_button_answers_and_can_be_changed(
-        self, new_client, db_session, world, summoned, link, said, word
+        self, new_client, db_session, world, summoned, link, answer, label
     ):
-        browser, address = new_client(), link(world.board_users[2])
-        assert browser.post(address, data={"answer": "attends"}).status_code == 303
-        browser.post(address, data={"answer": said, "comment": "Kommer kl. 10"})
+        browser, url = new_client(), link(world.board_users[2])
+        assert browser.post(url, data={"answer": "attends"}).status_code == 303
+        browser.post(url, data={"answer": answer, "comment": "Kommer kl. 10"})
 
-        page = browser.get(address)
-        row = answer_of(db_session, summoned, world.board_users[2])
-        assert f"Ditt svar: {word}" in page.words
+        page = browser.get(url)
+        row = get_reply(db_session, summoned, world.board_users[2])
+        assert f"Ditt svar: {label}" in page.words
         assert "Gå till sammanträdet och handlingarna" in page.words
-        assert (row.answer, row.comment) == (ReplyAnswer(said), "Kommer kl. 10")
+        assert (row.answer, row.comment) == (ReplyAnswer(answer), "Kommer kl. 10")
         assert row.answered_by == "Kent Arvidsson"
 
     def test_a_substitute_who_is_asked_sees_for_whom(
@@ -95,12 +95,12 @@ class TestByLink:
         browser.post(link(substitute), data={"answer": "attends"})
         assert "Du tjänstgör för Kent Arvidsson." in browser.get(link(substitute)).words
 
-    def test_broken_answers_are_refused_in_words(self, new_client, world, summoned, link):
-        browser, address = new_client(), link(world.chair)
+    def test_invalid_answers_show_an_error_message(self, new_client, world, summoned, link):
+        browser, url = new_client(), link(world.chair)
 
-        assert "Välj ett svar" in browser.post(address, data={}).text
-        assert browser.post(address, data={"answer": "kanske"}).status_code == 422
-        long = browser.post(address, data={"answer": "absent", "comment": "x" * 501})
+        assert "Välj ett svar" in browser.post(url, data={}).text
+        assert browser.post(url, data={"answer": "kanske"}).status_code == 422
+        long = browser.post(url, data={"answer": "absent", "comment": "x" * 501})
         assert "högst 500 tecken" in long.words
         assert "x" * 501 in long.text
 
@@ -165,7 +165,7 @@ class TestSignedIn:
         assert "Skriv högst 500 tecken" in page.words
         assert page.value("comment") == "a" * 501
 
-    def test_an_asked_substitute_reads_it_there_too(self, as_user, world, summoned, link):
+    def test_substitute_sees_the_request_on_the_meeting_page(self, as_user, world, summoned, link):
         regular, substitute = as_user(world.board_users[2]), as_user(world.board_users[7])
         regular.post(f"{DAY}/svar", data={"answer": "absent"})
 
@@ -202,7 +202,7 @@ class TestOffice:
         assert "Kommer" in line_of(as_user(world.chair))
         assert "Kommer" not in line_of(member)
 
-    def test_the_forecast_is_shown_with_who_is_silent(self, office, as_user, world, summoned):
+    def test_quorum_forecast_shows_who_has_not_answered(self, office, as_user, world, summoned):
         for user in world.board_users[:2]:
             as_user(user).post(f"{DAY}/svar", data={"answer": "attends"})
         words = office.get(DAY).words
@@ -252,7 +252,7 @@ class TestOffice:
         assert "Sammanträdet är inställt" in office.get(f"{DAY}/svar").words
         assert office.get(f"{DAY}/svar/{world.chair.person_id}").status_code == 404
 
-    def test_a_quorum_in_danger_is_something_to_see_to(
+    def test_missing_quorum_is_flagged_close_to_the_meeting(
         self, office, as_user, world, summoned, clock
     ):
         assert "Styrelsen är inte beslutsför" not in office.get(DAY).words
@@ -262,13 +262,13 @@ class TestOffice:
 
 
 class TestTasks:
-    def found(self, app, session, actor, today=date(2017, 2, 16)):
+    def list_tasks(self, app, session, actor, today=date(2017, 2, 16)):
         with app.test_request_context():
-            return [task for answer in tasks(session, actor, today) for task in answer]
+            return [task for task_list in tasks(session, actor, today) for task in task_list]
 
     def test_a_member_has_to_answer(self, app, db_session, world, summoned):
         member = world.actor(world.board_users[2], Role.REGULAR)
-        texts = [task.text for task in self.found(app, db_session, member)]
+        texts = [task.text for task in self.list_tasks(app, db_session, member)]
         assert "Svara på kallelsen till sammanträdet fre 24 feb 2017" in texts
 
         replying.give_answer(
@@ -278,18 +278,18 @@ class TestTasks:
             person_id=member.person_id,
             answer=ReplyAnswer.ABSENT,
         )
-        assert not [t for t in self.found(app, db_session, member) if "Svara" in t.text]
+        assert not [t for t in self.list_tasks(app, db_session, member) if "Svara" in t.text]
         substitute = world.actor(world.board_users[7], Role.SUBSTITUTE)
-        (task,) = [t for t in self.found(app, db_session, substitute) if "Svara" in t.text]
+        (task,) = [t for t in self.list_tasks(app, db_session, substitute) if "Svara" in t.text]
         assert task.text == "Svara om du kan tjänstgöra för Kent Arvidsson fre 24 feb 2017"
         assert task.mine
         assert task.href == f"{DAY}#svar"
 
-    def test_the_office_is_told_a_week_ahead_of_a_missing_quorum(
+    def test_office_gets_a_task_a_week_ahead_when_the_quorum_is_missing(
         self, app, db_session, director, summoned
     ):
-        early = self.found(app, db_session, director, date(2017, 2, 16))
-        late = self.found(app, db_session, director, date(2017, 2, 17))
+        early = self.list_tasks(app, db_session, director, date(2017, 2, 16))
+        late = self.list_tasks(app, db_session, director, date(2017, 2, 17))
 
         assert not [task for task in early if "beslutsför" in task.text]
         (task,) = [task for task in late if "beslutsför" in task.text]
@@ -306,7 +306,7 @@ def test_revising_from_the_page_keeps_the_links(office, db_session, world, summo
     assert [mail for mail in outbox()[before:] if address in mail.body]
 
 
-class TestWhoseSeatHasEnded:
+class TestEndedSeat:
     """The seat ends after the summons is sent but before the day of the meeting."""
 
     @pytest.fixture
@@ -331,10 +331,14 @@ class TestWhoseSeatHasEnded:
         assert refused.status_code == 422
         assert "Du är inte längre kallad till sammanträdet" in refused.words
 
-    def test_nobody_waits_for_the_answer(self, app, office, db_session, world, former):
+    def test_former_member_has_no_task_to_answer(self, app, office, db_session, world, former):
         page = office.get(DAY)
         assert "10 har inte svarat än" in page.words
         actor = world.actor(former)
         with app.test_request_context():
-            found = [task for each in tasks(db_session, actor, date(2017, 2, 15)) for task in each]
-        assert not [task for task in found if "Svara" in task.text]
+            member_tasks = [
+                task
+                for task_list in tasks(db_session, actor, date(2017, 2, 15))
+                for task in task_list
+            ]
+        assert not [task for task in member_tasks if "Svara" in task.text]

@@ -19,7 +19,7 @@ from tests.factories import meetings as make
 
 pytestmark = pytest.mark.both_databases
 
-YES, FAR, NO = ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE, ReplyAnswer.ABSENT
+YES, REMOTE, NO = ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE, ReplyAnswer.ABSENT
 
 
 def link_of(token):
@@ -37,7 +37,7 @@ def summoned(db_session, world, meeting):
 def say(db_session, world, summoned):
     """``say(user, answer)`` answers as that person would through the link."""
 
-    def do(user, answer, **values):
+    def give_answer(user, answer, **values):
         return replying.give_answer(
             db_session,
             actor=None,
@@ -47,10 +47,10 @@ def say(db_session, world, summoned):
             **{"link_of": link_of, **values},
         )
 
-    return do
+    return give_answer
 
 
-def revise(session, world, meeting, **values):
+def edit_meeting(session, world, meeting, **values):
     facts = {
         "held_on": meeting.held_on,
         "starts_at": meeting.starts_at,
@@ -63,16 +63,16 @@ def revise(session, world, meeting, **values):
     )
 
 
-def task_of(session, meeting, user):
+def get_serves_for_id(session, meeting, user):
     return get_reply(session, meeting_id=meeting.id, person_id=user.person_id).serves_for_id
 
 
-def new_mail(outbox, before):
+def list_new_emails(outbox, before):
     return [(mail.recipient, mail.heading) for mail in outbox()[before:]]
 
 
 class TestAsking:
-    def test_everybody_called_is_asked_but_not_those_who_are_only_informed(
+    def test_all_summoned_are_asked_except_information_only_recipients(
         self, db_session, world, meeting, outbox
     ):
         guest, other = make.create_guest(db_session), world.auditor
@@ -84,12 +84,12 @@ class TestAsking:
         )
         make.send_summons(db_session, world, meeting, reply_link=link_of)
 
-        asked = {row.person_id for row in queries.list_replies(db_session, meeting.id)}
+        asked_ids = {row.person_id for row in queries.list_replies(db_session, meeting.id)}
         board = {user.person_id for user in world.board_users}
-        assert asked >= board | {other.person_id}
-        assert guest.id not in asked
+        assert asked_ids >= board | {other.person_id}
+        assert guest.id not in asked_ids
         with_link = {mail.recipient for mail in outbox() if "Svara om du kommer: " in mail.body}
-        assert len(with_link) == len(asked)
+        assert len(with_link) == len(asked_ids)
 
     def test_only_the_hash_of_the_link_is_kept(self, db_session, world, summoned, outbox):
         person = world.chair.person_id
@@ -101,7 +101,7 @@ class TestAsking:
         assert token not in row.token_hash
         assert replying.get_reply_by_token(db_session, token=token, address="").id == row.id
 
-    def test_an_answer_stands_when_the_summons_is_revised(
+    def test_answer_is_kept_when_the_summons_is_revised(
         self, db_session, world, summoned, say, clock, outbox
     ):
         say(world.chair, YES)
@@ -111,37 +111,37 @@ class TestAsking:
         row = get_reply(db_session, meeting_id=summoned.id, person_id=world.chair.person_id)
         assert row.answer is YES
 
-    def test_a_meeting_moved_to_another_day_asks_anew_also_by_the_old_link(
+    def test_new_date_clears_the_answers_and_the_old_link_still_works(
         self, db_session, world, summoned, say, clock
     ):
-        person = world.chair.person_id
-        old = replying.build_reply_key(summoned.id, person, summoned.held_on)
+        person_id = world.chair.person_id
+        old_token = replying.build_reply_key(summoned.id, person_id, summoned.held_on)
         say(world.chair, NO)
-        revise(db_session, world, summoned, held_on=date(2017, 3, 3))
-        with pytest.raises(DomainError) as waits:
+        edit_meeting(db_session, world, summoned, held_on=date(2017, 3, 3))
+        with pytest.raises(DomainError) as refusal:
             say(world.chair, YES)
         make.send_summons(db_session, world, summoned, reply_link=link_of)
 
-        row = get_reply(db_session, meeting_id=summoned.id, person_id=person)
-        assert waits.value.code == "reply.moved"
+        row = get_reply(db_session, meeting_id=summoned.id, person_id=person_id)
+        assert refusal.value.code == "reply.moved"
         assert (row.answer, row.answered_at, row.asked_for) == (None, None, date(2017, 3, 3))
         assert not [r for r in queries.list_replies(db_session, summoned.id) if r.serves_for_id]
-        assert replying.get_reply_by_token(db_session, token=old, address="") is row
+        assert replying.get_reply_by_token(db_session, token=old_token, address="") is row
         with pytest.raises(DomainError, match=r"reply\.unknown"):
-            replying.get_reply_by_token(db_session, token=old[::-1], address="")
+            replying.get_reply_by_token(db_session, token=old_token[::-1], address="")
         clock.stop("2017-03-04T08:00")
         with pytest.raises(DomainError, match=r"reply\.unknown"):
-            replying.get_reply_by_token(db_session, token=old, address="")
+            replying.get_reply_by_token(db_session, token=old_token, address="")
 
     def test_a_new_hour_keeps_the_answers(self, db_session, world, summoned, say):
-        say(world.chair, FAR)
-        revise(db_session, world, summoned, ends_at=time(16))
+        say(world.chair, REMOTE)
+        edit_meeting(db_session, world, summoned, ends_at=time(16))
         make.send_summons(db_session, world, summoned, reply_link=link_of)
 
         row = get_reply(db_session, meeting_id=summoned.id, person_id=world.chair.person_id)
-        assert row.answer is FAR
+        assert row.answer is REMOTE
 
-    def test_who_is_no_longer_called_is_no_longer_asked(self, db_session, world, meeting):
+    def test_removed_guest_is_no_longer_asked(self, db_session, world, meeting):
         guest = make.create_guest(db_session)
         actor = make.director(world)
         planning.set_invitees(
@@ -158,28 +158,28 @@ class TestAsking:
 
 
 class TestSubstitutes:
-    def test_rule_sub_a_no_asks_the_own_members_substitute_and_tells_both(
+    def test_rule_sub_declining_asks_the_same_organisations_substitute_and_emails_both(
         self, db_session, world, summoned, say, outbox
     ):
         regular, substitute = world.board_users[2], world.board_users[7]
         before = len(outbox())
         say(regular, NO)
 
-        assert task_of(db_session, summoned, substitute) == regular.person_id
+        assert get_serves_for_id(db_session, summoned, substitute) == regular.person_id
         mails = outbox()[before:]
         assert [mail.recipient for mail in mails] == [
             substitute.person.email,
             regular.person.email,
         ]
-        asked, told = mails
+        request_email, confirmation_email = mails
         assert (
-            asked.heading
+            request_email.heading
             == "Förfrågan om tjänstgöring, svara snarast: Styrelsens sammanträde 2017-02-24"
         )
-        assert "Kent Arvidsson kan inte komma till styrelsens sammanträde" in asked.body
+        assert "Kent Arvidsson kan inte komma till styrelsens sammanträde" in request_email.body
         token = replying.build_reply_key(summoned.id, substitute.person_id, summoned.held_on)
-        assert link_of(token) in asked.body
-        assert "Hans Jonsered har tillfrågats om att tjänstgöra för dig." in told.body
+        assert link_of(token) in request_email.body
+        assert "Hans Jonsered har tillfrågats om att tjänstgöra för dig." in confirmation_email.body
 
     def test_the_same_answer_twice_mails_nobody_again(self, world, say, outbox):
         say(world.board_users[2], NO)
@@ -187,7 +187,7 @@ class TestSubstitutes:
         say(world.board_users[2], NO)
         say(world.board_users[2], NO, comment="Sjuk")
 
-        assert new_mail(outbox, before) == []
+        assert list_new_emails(outbox, before) == []
 
     def test_rule_sub_a_substitutes_no_goes_on_in_the_order_of_call_until_nobody_is_left(
         self, db_session, world, summoned, say, outbox
@@ -214,9 +214,11 @@ class TestSubstitutes:
         assert "ingen ersättare kvar att fråga" in last.body
         before = len(outbox())
         say(world.board_users[3], NO)
-        assert [r for r, _ in new_mail(outbox, before)] == [world.board_users[3].person.email]
+        assert [r for r, _ in list_new_emails(outbox, before)] == [
+            world.board_users[3].person.email
+        ]
 
-    def test_rule_sub_the_next_is_asked_when_the_one_who_was_has_lost_the_seat(
+    def test_rule_sub_next_substitute_is_asked_when_the_first_loses_the_seat(
         self, db_session, world, summoned, say, outbox
     ):
         regular, substitute = world.board_users[2], world.board_users[7]
@@ -230,10 +232,10 @@ class TestSubstitutes:
         for _ in range(2):
             replying.update_substitutes_after_lost_seats(db_session)
 
-        asked, told = outbox()[before:]
-        assert asked.body.startswith("Hej Britt Westin")
-        assert "/sammantraden/svar/" in asked.body
-        assert told.recipient == regular.person.email
+        request_email, confirmation_email = outbox()[before:]
+        assert request_email.body.startswith("Hej Britt Westin")
+        assert "/sammantraden/svar/" in request_email.body
+        assert confirmation_email.recipient == regular.person.email
 
     def test_a_regular_who_comes_after_all_releases_the_substitute(
         self, db_session, world, summoned, say, outbox
@@ -242,10 +244,10 @@ class TestSubstitutes:
         say(regular, NO)
         say(substitute, YES)
         before = len(outbox())
-        say(regular, FAR)
+        say(regular, REMOTE)
 
-        assert task_of(db_session, summoned, substitute) is None
-        assert new_mail(outbox, before) == [
+        assert get_serves_for_id(db_session, summoned, substitute) is None
+        assert list_new_emails(outbox, before) == [
             (
                 substitute.person.email,
                 "Du behöver inte tjänstgöra: Styrelsens sammanträde 2017-02-24",
@@ -254,37 +256,41 @@ class TestSubstitutes:
         say(regular, NO)
         assert "Du har redan svarat att du kommer" in outbox()[-2].body
 
-    def test_without_addresses_the_letters_have_no_links(self, world, say, outbox):
+    def test_emails_have_no_links_without_a_url_builder(self, world, say, outbox):
         before = len(outbox())
         say(world.board_users[2], NO, link_of=None)
 
         assert len(outbox()) == before + 2
         assert "Svara här" not in outbox()[before].body
 
-    def test_who_has_no_mail_is_asked_without_one(self, db_session, world, summoned, say, outbox):
+    def test_substitute_without_an_email_address_is_still_assigned(
+        self, db_session, world, summoned, say, outbox
+    ):
         substitute = world.board_users[7]
         substitute.person.email = ""
         before = len(outbox())
         say(world.board_users[2], NO)
 
-        assert task_of(db_session, summoned, substitute) == world.board_users[2].person_id
+        assert get_serves_for_id(db_session, summoned, substitute) == world.board_users[2].person_id
         assert len(outbox()) == before + 1
 
 
-def test_two_who_say_no_at_once_get_a_substitute_each(app, db_session, world, summoned, outbox):
+def test_two_members_declining_concurrently_get_a_substitute_each(
+    app, db_session, world, summoned, outbox
+):
     regulars = world.board_users[2:4]
     db_session.commit()
     before = len(outbox())
     db_session.commit()
 
     def say_no(user):
-        with app.app_context(), db.new_session() as own, db.committing(own):
+        with app.app_context(), db.new_session() as thread_session, db.committing(thread_session):
             token = replying.build_reply_key(summoned.id, user.person_id, summoned.held_on)
-            row = replying.get_reply_by_token(own, token=token, address="")
+            row = replying.get_reply_by_token(thread_session, token=token, address="")
             replying.give_answer(
-                own,
+                thread_session,
                 actor=None,
-                meeting=queries.get_meeting(own, row.meeting_id),
+                meeting=queries.get_meeting(thread_session, row.meeting_id),
                 person_id=row.person_id,
                 answer=NO,
                 link_of=link_of,
@@ -316,7 +322,7 @@ class TestRefusals:
 
         assert (over.value.code, cancelled.value.code) == ("reply.closed", "reply.closed")
 
-    def test_who_has_not_been_asked_cannot_answer(self, world, say):
+    def test_uninvited_person_cannot_answer(self, world, say):
         with pytest.raises(NotFound):
             say(world.auditor, YES)
 
@@ -345,9 +351,9 @@ def test_rule_sub_a_substitute_is_released_when_the_regular_has_lost_the_seat(
     for _ in range(2):
         replying.update_substitutes_after_lost_seats(db_session)
 
-    (told,) = outbox()[before:]
-    assert (told.recipient, row.serves_for_id) == (substitute.person.email, None)
-    assert f"{regular.person.name} är inte längre ledamot" in told.body
+    (release_email,) = outbox()[before:]
+    assert (release_email.recipient, row.serves_for_id) == (substitute.person.email, None)
+    assert f"{regular.person.name} är inte längre ledamot" in release_email.body
 
 
 def test_a_cancellation_goes_to_the_address_that_the_register_has_now(

@@ -40,7 +40,7 @@ def test_each_page_leads_to_its_own_papers(office, db_session, meeting, second):
         assert f'href="{page}/las-handlingar"' in office.get(page).text
 
 
-def test_what_is_done_to_one_is_not_done_to_the_other(office, db_session, meeting, second):
+def test_cancelling_one_meeting_leaves_the_other(office, db_session, meeting, second):
     office.post(f"{SECOND}/stall-in", data={"reason": "Hann inte"})
 
     assert "Sammanträdet är inställt" in office.get(SECOND).words
@@ -48,10 +48,10 @@ def test_what_is_done_to_one_is_not_done_to_the_other(office, db_session, meetin
     assert second.case.heading == "Styrelsens sammanträde 2017-02-24 (2)"
 
 
-def test_their_files_and_letters_tell_them_apart(db_session, world, second, outbox):
-    sent = make.send_summons(db_session, world, second)
+def test_filename_and_email_subject_identify_the_second_meeting(db_session, world, second, outbox):
+    summons = make.send_summons(db_session, world, second)
 
-    assert sent.file_version.filename == "Kallelse 2017-02-24-2.docx"
+    assert summons.file_version.filename == "Kallelse 2017-02-24-2.docx"
     assert outbox()[-1].heading == "Kallelse: Styrelsens sammanträde 2017-02-24 (2)"
 
 
@@ -64,12 +64,16 @@ def test_the_second_one_names_the_first_as_the_one_before(db_session, world, mee
 def test_the_next_one_says_which_meeting_of_the_day_came_before(db_session, world, meeting):
     march = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
 
-    def said():
+    def get_previous_minutes_clauses():
         return item_queries.load_agenda(db_session, march.id)[2].clauses
 
-    assert said() == ("lägga protokollet från den 24 februari 2017 till handlingarna",)
+    assert get_previous_minutes_clauses() == (
+        "lägga protokollet från den 24 februari 2017 till handlingarna",
+    )
     make.create_meeting(db_session, world, **LATER)
-    assert said() == ("lägga protokollet från den 24 februari 2017 kl. 16.00 till handlingarna",)
+    assert get_previous_minutes_clauses() == (
+        "lägga protokollet från den 24 februari 2017 kl. 16.00 till handlingarna",
+    )
 
 
 def test_a_body_does_not_meet_twice_at_the_same_time(db_session, world, meeting):
@@ -79,11 +83,11 @@ def test_a_body_does_not_meet_twice_at_the_same_time(db_session, world, meeting)
     assert refusal.value.code == "meeting.same_day"
 
 
-@pytest.mark.parametrize(("told", "address"), [(True, "2017-02-24-2"), (False, "2017-02-24")])
-def test_a_letter_leads_to_its_meeting_after_a_move_and_a_new_meeting(
-    office, db_session, world, director, meeting, told, address
+@pytest.mark.parametrize(("summons_sent", "slug"), [(True, "2017-02-24-2"), (False, "2017-02-24")])
+def test_emailed_link_follows_a_moved_meeting_when_its_old_date_is_reused(
+    office, db_session, world, director, meeting, summons_sent, slug
 ):
-    if told:
+    if summons_sent:
         make.send_summons(db_session, world, meeting)
     planning.edit_meeting(
         db_session,
@@ -98,14 +102,12 @@ def test_a_letter_leads_to_its_meeting_after_a_move_and_a_new_meeting(
     new = make.create_meeting(db_session, world)
     db_session.commit()
 
-    assert new.day.slug == address
+    assert new.day.slug == slug
     moved = "/sammantraden/2017-03-03/dagordning"
-    assert office.get(f"{DAY}/dagordning").location == (moved if told else None)
+    assert office.get(f"{DAY}/dagordning").location == (moved if summons_sent else None)
 
 
-def test_another_body_may_meet_the_same_day_with_a_case_and_addresses_of_its_own(
-    db_session, world, meeting
-):
+def test_another_body_may_meet_the_same_day_with_its_own_case_and_urls(db_session, world, meeting):
     other = make.create_meeting(db_session, world, body_id=world.group.id)
 
     assert other.day.slug == "2017-02-24-lsg"
@@ -120,21 +122,24 @@ def test_another_body_may_meet_the_same_day_with_a_case_and_addresses_of_its_own
     assert queries.get_meeting_on(db_session, other.held_on, world.group.id).id == other.id
 
 
-def test_a_case_leads_to_the_meeting_that_takes_it_up(db_session, meeting, second):
-    found = list_meetings_ahead(db_session, date(2017, 2, 1))
+def test_upcoming_meetings_on_the_same_day_have_distinct_slugs(db_session, meeting, second):
+    upcoming = list_meetings_ahead(db_session, date(2017, 2, 1))
 
-    assert [one.held_on.slug for one in found] == ["2017-02-24", "2017-02-24-2"]
+    assert [upcoming_meeting.held_on.slug for upcoming_meeting in upcoming] == [
+        "2017-02-24",
+        "2017-02-24-2",
+    ]
 
 
 def test_an_item_is_copied_from_either_of_them(
     office, db_session, world, director, meeting, second
 ):
-    for one, heading in ((meeting, "Förmiddagens ärende"), (second, "Kvällens ärende")):
-        agenda.add_item(db_session, actor=director, meeting=one, heading=heading)
+    for source_meeting, heading in ((meeting, "Förmiddagens ärende"), (second, "Kvällens ärende")):
+        agenda.add_item(db_session, actor=director, meeting=source_meeting, heading=heading)
     make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
     path = "/sammantraden/2017-03-24/dagordning/kopiera"
 
-    offered = {one.text: one.get("value") for one in office.get(path).tree.iter("option")}
+    offered = {option.text: option.get("value") for option in office.get(path).tree.iter("option")}
 
     assert "Förmiddagens ärende" in office.get(f"{path}?fran={offered['fre 24 feb 2017']}").words
     assert "Kvällens ärende" in office.get(f"{path}?fran={offered['fre 24 feb 2017 (2)']}").words

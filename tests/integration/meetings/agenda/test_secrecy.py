@@ -52,24 +52,24 @@ def test_rule_o3_a_summons_with_something_secret_is_read_after_logging_in(
     assert office.post(f"{DAY}/kallelse", data=page.form()).status_code == 303
 
     assert len(outbox()) == 12
-    for letter in outbox():
-        assert letter.attachments == []
-        assert "Kallelsen läses efter inloggning" in letter.body
+    for email in outbox():
+        assert email.attachments == []
+        assert "Kallelsen läses efter inloggning" in email.body
     words = as_user(world.board_users[2]).get(DAY).words
     assert f"Sekretess: {OSL}" in words
 
 
-def test_what_somebody_lets_out_with_a_reason_is_attached_and_not_asked_about_again(
+def test_content_released_with_a_reason_is_attached_and_not_flagged_again(
     office, db_session, world, seed, outbox
 ):
     mark_item(office, db_session, seed)
     form = office.get(f"{DAY}/kallelse").form() | {"release_reason": "Prövat: inget skyddas."}
     assert office.post(f"{DAY}/kallelse", data=form).status_code == 303
-    assert all(letter.attachments for letter in outbox())
+    assert all(email.attachments for email in outbox())
 
     item = agenda.load_agenda(db_session, seed.id)[0]
-    address = f"{DAY}/dagordning/{item.id}"
-    office.post(address, data=item_form(office, address) | {"heading": "Nytt", "do": "save"})
+    url = f"{DAY}/dagordning/{item.id}"
+    office.post(url, data=item_form(office, url) | {"heading": "Nytt", "do": "save"})
 
     assert "utan bilaga" not in office.get(f"{DAY}/kallelse").words
 
@@ -78,9 +78,9 @@ def test_a_personnummer_in_a_summons_is_read_after_logging_in(
     office, db_session, world, seed, outbox
 ):
     item = agenda.load_agenda(db_session, seed.id)[0]
-    address = f"{DAY}/dagordning/{item.id}"
-    typed = {"background": "Anna, 811228‑­9874, föredrar.", "do": "save"}
-    office.post(address, data=item_form(office, address) | typed)
+    url = f"{DAY}/dagordning/{item.id}"
+    fields = {"background": "Anna, 811228‑­9874, föredrar.", "do": "save"}
+    office.post(url, data=item_form(office, url) | fields)
 
     page = office.get(f"{DAY}/kallelse")
     office.post(f"{DAY}/kallelse", data=page.form())
@@ -88,7 +88,7 @@ def test_a_personnummer_in_a_summons_is_read_after_logging_in(
     assert "personnummer (811228" in page.words
     assert "9874…" not in page.words
     assert outbox()
-    assert not [letter for letter in outbox() if letter.attachments]
+    assert not [email for email in outbox() if email.attachments]
 
 
 def test_another_number_with_the_same_beginning_is_asked_about_again(office, db_session, seed):
@@ -110,9 +110,7 @@ def test_another_number_with_the_same_beginning_is_asked_about_again(office, db_
     assert "personnummer (811228-…)" in office.get(f"{DAY}/kallelse").words
 
 
-def test_what_does_not_show_in_an_annex_is_told_before_the_summons_is_sent(
-    office, db_session, seed
-):
+def test_hidden_content_in_an_annex_is_flagged_before_sending(office, db_session, seed):
     paper = agenda.list_annexes(db_session, seed.id)[0]
     db_session.add(
         FileScan(sha256=paper.sha256, looked_at=clock.now(), finds=[["comment", "sidan 3", ""]])
@@ -124,21 +122,21 @@ def test_what_does_not_show_in_an_annex_is_told_before_the_summons_is_sent(
     assert "utan bilaga" not in page.words
 
 
-def test_a_revised_summons_does_not_tell_what_is_new_in_the_letter(
+def test_revised_summons_email_omits_the_changes_when_something_is_secret(
     office, db_session, world, seed, outbox
 ):
     mark_item(office, db_session, seed)
     make.send_summons(db_session, world, seed)
     item = next(row for row in agenda.load_agenda(db_session, seed.id) if row.secrecy)
-    address = f"{DAY}/dagordning/{item.id}"
-    office.post(address, data=item_form(office, address) | {"heading": "Om Anna", "do": "save"})
+    url = f"{DAY}/dagordning/{item.id}"
+    office.post(url, data=item_form(office, url) | {"heading": "Om Anna", "do": "save"})
 
     make.send_summons(db_session, world, seed)
 
-    assert not [letter for letter in outbox() if "Om Anna" in letter.body or letter.attachments]
+    assert not [email for email in outbox() if "Om Anna" in email.body or email.attachments]
 
 
-def test_the_sender_is_told_who_cannot_log_in(office, db_session, seed):
+def test_sender_sees_which_recipients_cannot_log_in(office, db_session, seed):
     guest = create_person(db_session, "Siv Gäst", email="siv@gast.example")
     mark_item(office, db_session, seed)
     form = office.get(f"{DAY}/kallade").form()
@@ -152,4 +150,4 @@ def test_without_marks_the_document_is_attached(office, seed, outbox):
     office.post(f"{DAY}/kallelse", data=page.form())
 
     assert "utan bilaga" not in page.words
-    assert all(len(letter.attachments) == 1 for letter in outbox())
+    assert all(len(email.attachments) == 1 for email in outbox())

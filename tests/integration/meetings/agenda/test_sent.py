@@ -17,7 +17,7 @@ from app.meetings.agenda.services import agenda, annexes, planning
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
 
-READ = ("", "/dagordning", "/kallelse", "/las-handlingar")
+READER_PATHS = ("", "/dagordning", "/kallelse", "/las-handlingar")
 
 
 @pytest.fixture
@@ -32,7 +32,7 @@ def item(db_session, seed, sent):
     return next(row for row in item_queries.load_agenda(db_session, seed.id) if row.annexes)
 
 
-def write_on(db_session, director, meeting, item):
+def make_unsent_edits(db_session, director, meeting, item):
     """Change an item, add another and change the place."""
     agenda.edit_item(
         db_session,
@@ -67,25 +67,23 @@ def test_rule_sum_others_read_the_summons_as_it_was_sent_until_a_revised_one(
 ):
     user = world.auditor if reader == "auditor" else world.board_users[reader]
     browser = as_user(user)
-    write_on(db_session, director, seed, item)
+    make_unsent_edits(db_session, director, seed, item)
 
-    for path in READ:
+    for path in READER_PATHS:
         page = browser.get(f"{DAY}{path}")
         assert "alvfärdig" not in page.text, path
         assert item.heading in page.words, path
 
     make.send_summons(db_session, world, seed)
-    for path in READ:
+    for path in READER_PATHS:
         page = browser.get(f"{DAY}{path}")
         assert "Halvfärdigt ärende" in page.words, path
         assert "Halvfärdig bakgrund" in page.text, path
 
 
-def test_the_office_reads_what_is_being_written_with_marks_where_it_differs(
-    office, db_session, director, seed, item
-):
+def test_office_sees_the_draft_with_changes_marked(office, db_session, director, seed, item):
     assert "Skicka en reviderad kallelse" not in office.get(DAY).words
-    write_on(db_session, director, seed, item)
+    make_unsent_edits(db_session, director, seed, item)
 
     for path in ("", "/dagordning", "/las-handlingar"):
         words = office.get(f"{DAY}{path}").words
@@ -94,7 +92,7 @@ def test_the_office_reads_what_is_being_written_with_marks_where_it_differs(
         assert "Tillagt efter kallelsen" in words, path
 
 
-def test_what_only_autosave_has_stored_asks_for_a_revised_summons(
+def test_autosaved_change_prompts_a_revised_summons(
     office, db_session, director, seed, item, clock
 ):
     clock.move(minutes=5)
@@ -161,11 +159,11 @@ def test_a_file_that_is_replaced_under_the_same_title_is_a_change_to_send(
 
 
 def test_a_summons_of_the_first_release_is_read_with_its_annexes(db_session, director, seed, sent):
-    data = copy.deepcopy(sent.file_version.data)
-    del data["ovriga_bilagor"]
-    for one in data["arenden"]:
-        del one["slag"], one["fast"]
-        for annex in one["bilagor"]:
+    legacy_data = copy.deepcopy(sent.file_version.data)
+    del legacy_data["ovriga_bilagor"]
+    for item_data in legacy_data["arenden"]:
+        del item_data["slag"], item_data["fast"]
+        for annex in item_data["bilagor"]:
             del annex["sha256"]
     rows = item_queries.list_annexes(db_session, seed.id)
     file = files.store(
@@ -176,7 +174,7 @@ def test_a_summons_of_the_first_release_is_read_with_its_annexes(db_session, dir
         filename="Kallelse.docx",
         media_type=DOCX,
         content=files.read_content(sent.file_version),
-        data=data,
+        data=legacy_data,
     )
     register.register_record(
         db_session,
@@ -188,13 +186,20 @@ def test_a_summons_of_the_first_release_is_read_with_its_annexes(db_session, dir
         content="Kallelse",
         file_version_ids=(file.id, *(row.file_version_id for row in rows)),
     )
-    told = {"kind": "revised", "sent_at": sent.sent_at, "sent_by": "Kansliet", "late": False}
-    db_session.add(Summons(meeting_id=seed.id, version=2, file_version_id=file.id, **told))
+    summons_fields = {
+        "kind": "revised",
+        "sent_at": sent.sent_at,
+        "sent_by": "Kansliet",
+        "late": False,
+    }
+    db_session.add(
+        Summons(meeting_id=seed.id, version=2, file_version_id=file.id, **summons_fields)
+    )
 
-    read = queries.load_papers(db_session, seed, as_draft=False)
+    papers = queries.load_papers(db_session, seed, as_draft=False)
 
-    assert read.sent.version == 2
-    assert [(a.number, a.title, a.sha256) for a in read.annexes] == [
+    assert papers.sent.version == 2
+    assert [(a.number, a.title, a.sha256) for a in papers.annexes] == [
         (a.number, a.title, a.sha256) for a in rows
     ]
     assert not services.compute_changes_since_summons(
@@ -202,7 +207,7 @@ def test_a_summons_of_the_first_release_is_read_with_its_annexes(db_session, dir
     )
 
 
-def test_an_item_that_has_gone_is_named_to_the_office(office, db_session, world, seed):
+def test_office_sees_which_sent_item_was_removed(office, db_session, world, seed):
     make.send_summons(db_session, world, seed)
     item = item_queries.list_item_entities(db_session, seed.id)[4]
     heading = item.heading

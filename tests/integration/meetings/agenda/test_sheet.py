@@ -14,26 +14,26 @@ AGENDA = f"{DAY}/dagordning"
 JSON = {"Accept": "application/json"}
 
 
-def headings(session, meeting):
+def list_headings(session, meeting):
     return [f"{row.label} {row.heading}" for row in agenda.load_agenda(session, meeting.id)]
 
 
-def test_one_undo_takes_back_a_paste_and_nothing_else(office, db_session, meeting):
+def test_undo_removes_only_the_pasted_items(office, db_session, meeting):
     for _ in range(2):  # a double click
-        typed = office.post(f"{AGENDA}/rubriker", data={"headings": "Ny lokal"})
-        assert typed.location == f"{AGENDA}#nytt-arende"
-    before = headings(db_session, meeting)
+        response = office.post(f"{AGENDA}/rubriker", data={"headings": "Ny lokal"})
+        assert response.location == f"{AGENDA}#nytt-arende"
+    before = list_headings(db_session, meeting)
     lines = "1\tSammanträdet öppnas\n2\tBudget\n\n3\t2027 års plan\n4\tÖvriga frågor"
 
     page = office.post(f"{AGENDA}/rubriker", data={"headings": lines}, follow_redirects=True)
 
-    assert headings(db_session, meeting)[3:] == [
+    assert list_headings(db_session, meeting)[3:] == [
         *("4 Val av justerare", "5 Ny lokal", "6 Budget", "7 2027 års plan"),
         *("8 Informationsärenden", "9 Övriga frågor"),
     ]
     for _ in range(2):
         office.post(f"{AGENDA}/angra", data=page.form(f"{AGENDA}/angra"))
-        assert headings(db_session, meeting) == before
+        assert list_headings(db_session, meeting) == before
 
 
 def test_undo_leaves_a_pasted_item_that_somebody_has_written_in(office, db_session, meeting):
@@ -45,18 +45,18 @@ def test_undo_leaves_a_pasted_item_that_somebody_has_written_in(office, db_sessi
 
     office.post(f"{AGENDA}/angra", data=undo)
 
-    assert headings(db_session, meeting)[3:6] == [
+    assert list_headings(db_session, meeting)[3:6] == [
         *("4 Val av justerare", "5 Två", "6 Informationsärenden")
     ]
 
 
-def test_a_heading_under_other_questions_gets_a_letter(office, db_session, meeting):
+def test_heading_under_other_questions_is_numbered_as_a_sub_item(office, db_session, meeting):
     path = f"{AGENDA}/rubriker?under=ovriga"
     form = office.get(f"{AGENDA}?under=ovriga").form(path)
 
     office.post(path, data=form | {"headings": "Julbord"})
 
-    assert headings(db_session, meeting)[-2:] == ["6 Övriga frågor", "6 a Julbord"]
+    assert list_headings(db_session, meeting)[-2:] == ["6 Övriga frågor", "6 a Julbord"]
 
 
 @pytest.mark.parametrize(
@@ -66,10 +66,10 @@ def test_a_refused_paste_keeps_its_text(office, db_session, meeting, text):
     page = office.post(f"{AGENDA}/rubriker", data={"headings": text})
 
     assert (page.status_code, page.value("headings")) == (422, text)
-    assert len(headings(db_session, meeting)) == 6
+    assert len(list_headings(db_session, meeting)) == 6
 
 
-def test_a_closed_row_saves_its_heading_beside_anothers_text(office, db_session, seed):
+def test_renaming_a_collapsed_row_keeps_a_colleagues_text(office, db_session, seed):
     path = f"{AGENDA}/{item_id(db_session, seed, '6')}"
     rename = f"{path}/rubrik"
     row, before = office.get(AGENDA).form(rename), agenda.load_agenda(db_session, seed.id)[5]
@@ -104,7 +104,7 @@ def test_the_open_rows_buttons_save_its_text_first(office, db_session, meeting):
     assert press(background="Fyra", file=files) == (303, "3", "Fyra", ["Offert", "Ritning"])
 
 
-def test_what_is_missing_follows_autosave(office, db_session, meeting):
+def test_autosave_updates_the_warnings(office, db_session, meeting):
     office.post(f"{AGENDA}/rubriker", data={"headings": "Budget\nLokal\nPlan"})
     path = f"{AGENDA}/{item_id(db_session, meeting, '5')}"
     assert "Ärende 5, 6 och 7 har inget förslag" in office.get(AGENDA).words

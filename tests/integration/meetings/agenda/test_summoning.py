@@ -27,11 +27,11 @@ from app.meetings.agenda.services.agenda import add_item, edit_item, remove_item
 from tests.factories import meetings as make
 
 
-def calendars(messages):
+def parse_calendars(messages):
     return [Calendar.from_ical(message.calendar) for message in messages]
 
 
-def event_of(calendar):
+def get_event(calendar):
     return next(iter(calendar.walk("VEVENT")))
 
 
@@ -90,9 +90,9 @@ def test_the_same_meeting_gives_the_same_bytes(db_session, world, seed):
 
 
 def test_before_it_is_sent_the_command_line_gets_a_draft(db_session, seed):
-    made = summoning.render_summons(db_session, seed.held_on, None)
+    draft = summoning.render_summons(db_session, seed.held_on, None)
 
-    assert made.rendered.gaps == ()
+    assert draft.rendered.gaps == ()
     assert sending.find_last_summons(db_session, seed.id) is None
 
 
@@ -130,49 +130,52 @@ def test_everybody_with_an_address_gets_one_mail_with_document_and_calendar(
     assert "https://klubba.example/sammantraden" in body
 
 
-def test_who_has_no_address_gets_it_on_paper(db_session, world, seed, outbox):
+def test_recipient_without_email_gets_the_summons_on_paper(db_session, world, seed, outbox):
     world.board_users[9].person.email = ""
 
-    sent = make.send_summons(db_session, world, seed)
+    summons = make.send_summons(db_session, world, seed)
 
     assert len(outbox()) == 11
     (row,) = sending.list_summonses(db_session, seed.id)
     assert len(row.recipients) == 12
     assert [r.name for r in row.recipients if not r.email] == ["Rut Boman"]
-    assert [r.name for r in sent.recipients if r.outbox_message_id is None] == ["Rut Boman"]
+    assert [r.name for r in summons.recipients if r.outbox_message_id is None] == ["Rut Boman"]
 
 
 def test_the_calendar_follows_one_uid_and_the_sequence_grows(
     db_session, world, director, seed, outbox
 ):
     make.send_summons(db_session, world, seed)
-    first = len(outbox())
+    first_count = len(outbox())
     add_item(db_session, actor=director, meeting=seed, heading="Nytt ärende")
     make.send_summons(db_session, world, seed)
-    second = len(outbox())
+    second_count = len(outbox())
     summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
 
     messages = outbox()
-    one, two, three = (
-        calendars(group) for group in (messages[:first], messages[first:second], messages[second:])
+    originals, revisions, cancellations = (
+        parse_calendars(group)
+        for group in (
+            messages[:first_count],
+            messages[first_count:second_count],
+            messages[second_count:],
+        )
     )
-    assert {str(c["method"]) for c in one + two} == {"REQUEST"}
-    assert {str(c["method"]) for c in three} == {"CANCEL"}
-    assert [m.calendar_method for m in messages[second:]] == ["CANCEL"] * 12
-    events = [event_of(c) for c in (one[0], two[0], three[0])]
+    assert {str(c["method"]) for c in originals + revisions} == {"REQUEST"}
+    assert {str(c["method"]) for c in cancellations} == {"CANCEL"}
+    assert [m.calendar_method for m in messages[second_count:]] == ["CANCEL"] * 12
+    events = [get_event(c) for c in (originals[0], revisions[0], cancellations[0])]
     assert {str(event["uid"]) for event in events} == {seed.calendar_uid}
     assert [event["sequence"] for event in events] == [0, 1, 2]
     assert [str(event["status"]) for event in events] == ["CONFIRMED", "CONFIRMED", "CANCELLED"]
 
 
-def test_the_calendar_says_swedish_time_who_calls_and_who_is_called(
-    db_session, world, seed, outbox
-):
+def test_calendar_has_swedish_time_organizer_and_attendee(db_session, world, seed, outbox):
     seed.digital_link = "https://mote.example/1"
     make.send_summons(db_session, world, seed, link="https://klubba.example/m")
 
-    (calendar,) = calendars(outbox()[:1])
-    event = event_of(calendar)
+    (calendar,) = parse_calendars(outbox()[:1])
+    event = get_event(calendar)
     assert event["dtstart"].params["tzid"] == "Europe/Stockholm"
     assert event["dtstart"].dt.isoformat() == "2017-02-24T09:00:00+01:00"
     assert event["dtend"].dt.isoformat() == "2017-02-24T15:00:00+01:00"
@@ -191,13 +194,13 @@ def test_substitutes_are_optional_in_the_calendar(db_session, world, seed, outbo
     make.send_summons(db_session, world, seed)
 
     roles = {
-        str(event_of(c)["attendee"]): event_of(c)["attendee"].params["role"]
-        for c in calendars(outbox())
+        str(get_event(c)["attendee"]): get_event(c)["attendee"].params["role"]
+        for c in parse_calendars(outbox())
     }
     assert list(roles.values()).count("OPT-PARTICIPANT") == 6
 
 
-def test_the_summons_names_who_calls(db_session, world, meeting):
+def test_summons_names_the_convener(db_session, world, meeting):
     def convener(person_id):
         meeting.convener_id = person_id
         db_session.flush()
@@ -304,7 +307,7 @@ def test_a_summons_to_nobody_or_about_nothing_is_refused_with_both_reasons(
     assert refusal.value.details["reasons"] == ["meeting.no_items", "meeting.no_recipients"]
 
 
-def test_one_single_recipient_is_told_in_words(db_session, world, meeting):
+def test_log_spells_out_a_single_recipient(db_session, world, meeting):
     meeting.held_on = date(2030, 1, 1)
     planning.set_invitees(
         db_session,
@@ -339,7 +342,7 @@ def test_a_meeting_is_cancelled_with_a_reason_that_everybody_gets(
     assert records[-1] == "Besked om inställt sammanträde, sammanträde 2017-02-24"
 
 
-def test_cancelling_before_the_summons_tells_nobody(db_session, director, meeting, outbox):
+def test_cancelling_before_the_summons_notifies_nobody(db_session, director, meeting, outbox):
     summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="För få ärenden")
 
     assert outbox() == []

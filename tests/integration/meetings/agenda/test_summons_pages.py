@@ -16,7 +16,7 @@ from tests.integration.meetings.agenda.samples import DAY
 
 
 class TestSummons:
-    def test_the_office_looks_it_through_and_sends_it_once(self, office, db_session, seed, outbox):
+    def test_office_reviews_the_summons_and_sends_it_once(self, office, db_session, seed, outbox):
         page = office.get(f"{DAY}/kallelse")
         assert "Skicka kallelsen till 12 personer" in page.words
         assert "Ärende 10 har inget förslag till beslut" in page.words
@@ -34,7 +34,9 @@ class TestSummons:
         assert "inget har ändrats sedan dess" in again.words
         assert "Reviderad" not in again.words
 
-    def test_rule_sum_a_late_one_needs_a_tick(self, client, sign_in, world, seed, clock, outbox):
+    def test_rule_sum_late_summons_needs_confirmation(
+        self, client, sign_in, world, seed, clock, outbox
+    ):
         office = client
         clock.stop("2017-02-20 09:00")
         sign_in(office, world.director)
@@ -49,10 +51,10 @@ class TestSummons:
         assert len(outbox()) == 12
         assert "Senare än arbetsordningen säger" in office.get(f"{DAY}/kallelse").words
 
-    def test_the_draft_as_word_is_kept_nowhere(self, office, db_session, seed):
-        answer = office.get(f"{DAY}/kallelse/utkast.docx")
+    def test_word_draft_is_not_stored(self, office, db_session, seed):
+        response = office.get(f"{DAY}/kallelse/utkast.docx")
 
-        assert answer.data.startswith(b"PK")
+        assert response.data.startswith(b"PK")
         assert sending.find_last_summons(db_session, seed.id) is None
 
     def test_a_change_after_the_sending_asks_for_a_revised_one(
@@ -103,7 +105,7 @@ class TestSummons:
 
         assert "Ingen kallelse är skickad" in office.get(f"{DAY}/kallelse").words
 
-    def test_the_meeting_misses_those_whom_the_letter_did_not_reach(
+    def test_meeting_page_warns_of_undelivered_summons_emails(
         self, office, db_session, world, seed, clock, outbox
     ):
         make.send_summons(db_session, world, seed)
@@ -122,7 +124,7 @@ class TestSummons:
         ("state", "word"),
         [("sent", "Skickat"), ("failed", "Kom inte fram"), ("tried", "Försöker igen")],
     )
-    def test_how_far_each_mail_has_come_is_shown(
+    def test_delivery_status_of_each_email_is_shown(
         self, office, db_session, world, seed, clock, outbox, state, word
     ):
         world.board_users[9].person.email = ""
@@ -190,21 +192,21 @@ class TestDrafts:
             assert reader.get(f"{DAY}/bilaga/5").status_code == 200
             assert reader.get(f"{DAY}/kallelse").status_code == 200
 
-    def test_a_day_without_a_meeting_or_that_does_not_exist_is_not_there(self, office):
+    def test_invalid_date_or_date_without_a_meeting_is_not_found(self, office):
         paths = ["", "/andra", "/dagordning", "/kallelse", "/kallade", "/stall-in", "/bilaga/1"]
         for path in paths:
             assert office.get(f"/sammantraden/2017-03-01{path}").status_code == 404, path
             assert office.get(f"/sammantraden/2017-06-31{path}").status_code == 404, path
 
-    def test_items_and_annexes_of_another_meeting_are_not_there(
+    def test_items_and_annexes_of_another_meeting_are_not_found(
         self, office, db_session, world, seed
     ):
         other = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
         number = list_item_entities(db_session, seed.id)[0].id
 
         for path in ("", "/ta-bort", "/bilagor"):
-            address = f"/sammantraden/{other.held_on}/dagordning/{number}{path}"
-            assert office.get(address).status_code == 404
+            url = f"/sammantraden/{other.held_on}/dagordning/{number}{path}"
+            assert office.get(url).status_code == 404
         assert office.get(f"/sammantraden/{other.held_on}/bilaga/1").status_code == 404
 
     def test_a_preparatory_member_has_no_meetings(self, client, sign_in, world, seed):

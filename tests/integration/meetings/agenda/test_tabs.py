@@ -15,7 +15,7 @@ from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
 
 
-def tabs(page):
+def list_tabs(page):
     """Return the page's tabs as (label, URL, is current)."""
     (row,) = [
         nav for nav in page.tree.iter("nav") if nav.get("aria-label") == "Sammanträdets sidor"
@@ -27,19 +27,19 @@ def tabs(page):
 
 
 @pytest.mark.parametrize("stage", ["summoned", "drafted", "frozen", "attested"])
-def test_every_tab_answers_all_through_the_meetings_life(as_user, world, db_session, stage):
+def test_every_tab_opens_at_every_stage(as_user, world, db_session, stage):
     getattr(cycle, stage)(db_session, world)
 
-    for who in ("director", "chair", "auditor"):
-        reader = as_user(getattr(world, who))
-        for words, address, _ in tabs(reader.get(f"/sammantraden/{cycle.HELD}")):
-            answer = reader.get(address, follow_redirects=True)
-            assert answer.status_code == 200, (who, words, address)
+    for role_name in ("director", "chair", "auditor"):
+        reader = as_user(getattr(world, role_name))
+        for label, url, _ in list_tabs(reader.get(f"/sammantraden/{cycle.HELD}")):
+            response = reader.get(url, follow_redirects=True)
+            assert response.status_code == 200, (role_name, label, url)
 
 
-def test_a_tab_says_where_one_is(office, db_session, world, seed):
+def test_current_tab_is_marked(office, db_session, world, seed):
     make.send_summons(db_session, world, seed)
-    for address, words in (
+    for url, label in (
         (DAY, "Dagordning"),
         (f"{DAY}/dagordning", "Dagordning"),
         (f"{DAY}/svar", "Kallade och närvaro"),
@@ -47,16 +47,18 @@ def test_a_tab_says_where_one_is(office, db_session, world, seed):
         (f"{DAY}/kallelse", "Kallelse"),
         (f"{DAY}/handelser", "Händelser"),
     ):
-        assert [tab for tab, _, here in tabs(office.get(address)) if here] == [words], address
+        assert [tab for tab, _, is_current in list_tabs(office.get(url)) if is_current] == [
+            label
+        ], url
 
 
-def test_a_draft_has_no_more_than_its_members_may_read(as_user, world, seed):
+def test_member_sees_only_readable_tabs_of_a_draft(as_user, world, seed):
     member = as_user(world.board_users[3])
 
-    assert [words for words, _, _ in tabs(member.get(DAY))] == ["Dagordning", "Händelser"]
+    assert [words for words, _, _ in list_tabs(member.get(DAY))] == ["Dagordning", "Händelser"]
 
 
-def test_what_comes_after_a_meeting_is_not_there_before_it(office, db_session, world, seed):
+def test_follow_up_page_redirects_until_the_meeting_is_held(office, db_session, world, seed):
     assert office.get(f"{DAY}/efter").location.endswith(DAY)
     make.send_summons(db_session, world, seed)
     seed.state = MeetingState.MINUTES_DRAFTING
@@ -67,7 +69,7 @@ def test_what_comes_after_a_meeting_is_not_there_before_it(office, db_session, w
     assert "Skriv protokollet" in page.words
 
 
-def test_what_has_happened_is_told_the_newest_first(office, db_session, world, seed):
+def test_events_are_listed_newest_first(office, db_session, world, seed):
     make.send_summons(db_session, world, seed)
 
     words = office.get(f"{DAY}/handelser").words
@@ -87,14 +89,14 @@ def test_opening_the_meeting_is_the_primary_button_only_on_its_day(
         assert kind in button.get("class").split()
 
 
-def test_the_number_of_a_case_is_a_link_for_those_who_may_open_it(as_user, db_session, world, seed):
+def test_case_number_is_a_link_only_for_authorized_readers(as_user, db_session, world, seed):
     case = register.open_case(db_session, actor=None, heading="Hyra av lokal")
     db_session.query(AgendaItem).filter_by(meeting_id=seed.id, position=5).one().case = case
     make.send_summons(db_session, world, seed)
 
-    for user, opens in ((world.auditor, True), (world.board_users[3], False)):
+    for user, can_open in ((world.auditor, True), (world.board_users[3], False)):
         reader = as_user(user)
-        for address in (DAY, f"{DAY}/dagordning", f"{DAY}/las-handlingar"):
-            page = reader.get(address)
+        for url in (DAY, f"{DAY}/dagordning", f"{DAY}/las-handlingar"):
+            page = reader.get(url)
             assert case.number in page.words
-            assert (f"/diarium/nummer/{case.number}" in page.text) is opens, address
+            assert (f"/diarium/nummer/{case.number}" in page.text) is can_open, url

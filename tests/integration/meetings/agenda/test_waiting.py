@@ -21,7 +21,7 @@ DAY = date(2017, 2, 24)
 
 @pytest.fixture
 def wait(db_session, director, world):
-    def do(heading, **values):
+    def queue_matter(heading, **values):
         defaults = {"reason": WaitingReason.WISHED, "kind": ItemKind.DECISION}
         return services.enqueue_matter(
             db_session,
@@ -31,7 +31,7 @@ def wait(db_session, director, world):
             **{**defaults, **values},
         )
 
-    return do
+    return queue_matter
 
 
 @pytest.fixture
@@ -43,13 +43,13 @@ def waiting(db_session, world):
     return headings
 
 
-def told(db_session, action):
+def list_log_messages(db_session, action):
     return db_session.scalars(
         select(AuditEntry.sentence).where(AuditEntry.action == f"waiting.{action}")
     ).all()
 
 
-def test_what_was_put_off_until_the_day_comes_first_and_what_is_put_off_longer_last(wait, waiting):
+def test_due_matters_come_first_and_later_deferrals_last(wait, waiting):
     wait("Om våren", not_before=date(2017, 4, 28))
     wait("När som helst")
     wait("Till februari", not_before=DAY)
@@ -65,7 +65,7 @@ def test_the_same_source_never_waits_twice(db_session, wait, waiting):
     assert again is first
     assert waiting() == ["Budget"]
     assert first.added_by == "Klubba"
-    assert told(db_session, "added") == ["lade ”Budget” bland det som väntar"]
+    assert list_log_messages(db_session, "added") == ["lade ”Budget” bland det som väntar"]
 
 
 def test_a_matter_needs_a_heading(wait):
@@ -96,10 +96,10 @@ def test_a_matter_that_is_taken_up_becomes_an_item_with_all_its_words(
     )
     assert matter.agenda_item_id == item.id
     assert waiting() == []
-    assert told(db_session, "taken_up") == ["tog upp ”Ny konstskola” den 2017-02-24"]
+    assert list_log_messages(db_session, "taken_up") == ["tog upp ”Ny konstskola” den 2017-02-24"]
 
 
-def test_a_matter_is_taken_up_or_struck_only_once(db_session, director, meeting, wait):
+def test_matter_is_taken_up_or_dropped_only_once(db_session, director, meeting, wait):
     matter = wait("Budget")
     take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
 
@@ -122,22 +122,22 @@ def test_a_matter_is_taken_up_only_by_its_own_body(db_session, director, world, 
         take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=999)
 
 
-def test_a_struck_matter_keeps_its_reason_and_waits_no_more(db_session, director, wait, waiting):
+def test_dropped_matter_keeps_its_reason_and_leaves_the_queue(db_session, director, wait, waiting):
     matter = wait("Julfest")
 
     services.drop_matter(db_session, actor=director, waiting_id=matter.id, reason=" Ryms inte ")
 
     assert waiting() == []
     assert matter.dropped_because == "Ryms inte"
-    assert told(db_session, "dropped") == ["strök ”Julfest” från det som väntar"]
+    assert list_log_messages(db_session, "dropped") == ["strök ”Julfest” från det som väntar"]
 
 
-def test_a_matter_is_not_struck_without_a_reason(db_session, director, wait):
+def test_dropping_a_matter_requires_a_reason(db_session, director, wait):
     with pytest.raises(DomainError, match=r"waiting\.no_reason"):
         services.drop_matter(db_session, actor=director, waiting_id=wait("Julfest").id, reason=" ")
 
 
-def test_rule_f17_k16_what_must_be_notified_is_never_struck(db_session, director, wait, waiting):
+def test_rule_f17_k16_mandatory_notification_cannot_be_dropped(db_session, director, wait, waiting):
     matter = wait("Anmälan", reason=WaitingReason.NOTIFICATION, kind=ItemKind.NOTIFICATION)
 
     with pytest.raises(DomainError, match=r"waiting\.must_notify"):
@@ -165,32 +165,30 @@ def test_the_matters_of_a_cancelled_meeting_wait_again(
     assert waiting() == ["Budget"]
 
 
-def test_only_those_of_the_body_wait_for_its_meeting(world, wait, waiting):
+def test_queue_excludes_other_bodies_matters(world, wait, waiting):
     wait("Om gruppen", body_id=world.group.id)
 
     assert waiting() == []
 
 
-def test_an_item_that_is_put_back_leaves_a_struck_matter_struck(
-    db_session, director, meeting, wait
-):
-    at, matter = {"actor": director, "meeting": meeting}, wait("Budget")
-    item = take_up_matter(db_session, waiting_id=matter.id, **at)
-    agenda.remove_item(db_session, item_id=item.id, **at)
+def test_restoring_an_item_leaves_its_dropped_matter_dropped(db_session, director, meeting, wait):
+    common_args, matter = {"actor": director, "meeting": meeting}, wait("Budget")
+    item = take_up_matter(db_session, waiting_id=matter.id, **common_args)
+    agenda.remove_item(db_session, item_id=item.id, **common_args)
     services.drop_matter(db_session, actor=director, waiting_id=matter.id, reason="Klart")
     [entry] = list_removal_entries(db_session, meeting.id)
 
-    assert restore_removed(db_session, entry_id=entry.id, **at) == "Budget"
+    assert restore_removed(db_session, entry_id=entry.id, **common_args) == "Budget"
     assert (matter.agenda_item_id, matter.dropped_because) == (None, "Klart")
 
 
-def test_an_item_whose_place_the_log_did_not_keep_is_put_back_as_a_new_one(
-    db_session, director, meeting
-):
-    told = "tog bort ärendet ”Budget”"
-    Recorder("agenda")(db_session, director, meeting, "item_removed", told, heading="Budget")
+def test_item_logged_without_a_position_is_restored_as_new(db_session, director, meeting):
+    log_message = "tog bort ärendet ”Budget”"
+    Recorder("agenda")(db_session, director, meeting, "item_removed", log_message, heading="Budget")
     [entry] = list_removal_entries(db_session, meeting.id)
 
     restore_removed(db_session, actor=director, meeting=meeting, entry_id=entry.id)
 
-    assert [one.heading for one in list_item_entities(db_session, meeting.id)].count("Budget") == 1
+    assert [item.heading for item in list_item_entities(db_session, meeting.id)].count(
+        "Budget"
+    ) == 1

@@ -18,12 +18,12 @@ from tests.factories import board
 from tests.factories import meetings as make
 from tests.factories.people import create_person
 from tests.integration.meetings.agenda.samples import DAY, ITEM, item_form, item_id, open_item
-from tests.support.html_client import number_in
+from tests.support.html_client import get_version_number
 
 
 @pytest.fixture
 def queue(db_session, director, world):
-    def do(heading, reason=WaitingReason.TABLED, **values):
+    def queue_matter(heading, reason=WaitingReason.TABLED, **values):
         return services.enqueue_matter(
             db_session,
             actor=director,
@@ -34,10 +34,10 @@ def queue(db_session, director, world):
             **values,
         )
 
-    return do
+    return queue_matter
 
 
-def headings(db_session, meeting):
+def list_headings(db_session, meeting):
     return [
         f"{row.label} {row.heading}" for row in item_queries.load_agenda(db_session, meeting.id)
     ]
@@ -55,19 +55,19 @@ class TestQueue:
         answer = office.post(f"{DAY}/dagordning/vantar", data={"do": f"take:{matter.id}"})
 
         assert answer.status_code == 303
-        assert "5 Ny konstskola" in headings(db_session, meeting)
+        assert "5 Ny konstskola" in list_headings(db_session, meeting)
         assert "Ska tas upp nu" not in office.get(f"{DAY}/dagordning").words
 
-    def test_what_is_put_off_longer_says_so(self, office, meeting, queue):
+    def test_matter_deferred_past_the_meeting_is_labelled(self, office, meeting, queue):
         queue("Om våren", not_before=date(2017, 4, 28))
 
         assert "Väntar till senare" in office.get(f"{DAY}/dagordning").words
 
-    def test_an_unknown_act_is_no_page(self, office, meeting):
+    def test_unknown_action_is_not_found(self, office, meeting):
         for act in ("", "take:", "case:9", "burn:1"):
             assert office.post(f"{DAY}/dagordning/vantar", data={"do": act}).status_code == 404
 
-    def test_a_matter_is_struck_with_a_reason(self, office, db_session, world, meeting, queue):
+    def test_matter_is_dropped_with_a_reason(self, office, db_session, world, meeting, queue):
         matter = queue("Julfest", WaitingReason.WISHED)
         path = f"{DAY}/dagordning/vantar/{matter.id}/stryk"
 
@@ -80,7 +80,7 @@ class TestQueue:
             == []
         )
 
-    def test_another_bodys_matter_is_no_page(self, office, world, meeting, queue, db_session):
+    def test_another_bodys_matter_is_not_found(self, office, world, meeting, queue, db_session):
         matter = services.enqueue_matter(
             db_session,
             actor=None,
@@ -113,10 +113,10 @@ class TestQueue:
         assert item.clauses == ("lägga anmälan till handlingarna",)
         assert "Anmäls här" in open_item(office, f"{DAY}/dagordning/{item.id}").words
 
-    def test_an_application_that_is_ready_is_taken_up_by_its_own_way(
+    def test_taking_up_a_ready_application_puts_it_on_the_agenda(
         self, office, db_session, world, meeting
     ):
-        application = board.ready(db_session, world)
+        application = board.create_ready_application(db_session, world)
         page = office.get(f"{DAY}/dagordning")
         assert "Förslag saknas" in page.words
         board.propose(db_session, world, application)
@@ -154,7 +154,9 @@ class TestWish:
 
         assert answer.location.endswith("/dagordning")
 
-    def test_nobody_wishes_for_a_meeting_that_is_off(self, office, db_session, director, meeting):
+    def test_no_item_can_be_requested_for_a_cancelled_meeting(
+        self, office, db_session, director, meeting
+    ):
         summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Snö")
 
         assert office.get(f"{DAY}/dagordning/onska").status_code == 404
@@ -165,14 +167,14 @@ class TestAfterTheSummons:
         self, office, db_session, world, seed
     ):
         make.send_summons(db_session, world, seed)
-        before = headings(db_session, seed)
+        before = list_headings(db_session, seed)
         agenda.add_item(db_session, actor=None, meeting=seed, heading="Nytt lokalavtal")
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
         office.post(path, data=item_form(office, path) | {"heading": "Ändrad rubrik"})
 
         words = office.get(f"{DAY}/dagordning").words
 
-        after = headings(db_session, seed)
+        after = list_headings(db_session, seed)
         assert [row for row in after if "Nytt" in row] == ["11 a Nytt lokalavtal"]
         assert [row.split()[0] for row in before] == [
             row.split()[0] for row in after if "Nytt lokalavtal" not in row
@@ -182,7 +184,7 @@ class TestAfterTheSummons:
 
 
 class TestKindsAndTimes:
-    def test_starting_times_stand_on_the_agenda_and_in_the_summons(
+    def test_starting_times_are_shown_on_the_agenda_and_in_the_summons(
         self, office, db_session, meeting
     ):
         agenda.add_item(
@@ -217,7 +219,7 @@ class TestKindsAndTimes:
         ("field", "value"),
         [("planned_minutes", "0"), ("planned_minutes", "1441"), ("election_count", "0")],
     )
-    def test_numbers_that_mean_nothing_are_refused(self, office, meeting, field, value):
+    def test_out_of_range_numbers_are_refused(self, office, meeting, field, value):
         page = office.post(f"{DAY}/dagordning/nytt", data=ITEM | {field: value})
 
         assert page.status_code == 422
@@ -262,18 +264,18 @@ class TestCopy:
 
 
 class TestCoAuthors:
-    def named(self, office, db_session, meeting, user):
-        number = item_id(db_session, meeting, "3")
-        path = f"{DAY}/dagordning/{number}"
-        answer = office.post(f"{path}/medforfattare", data={"people": str(user.person_id)})
-        assert answer.status_code == 303
+    def add_co_author(self, office, db_session, meeting, user):
+        agenda_item_id = item_id(db_session, meeting, "3")
+        path = f"{DAY}/dagordning/{agenda_item_id}"
+        response = office.post(f"{path}/medforfattare", data={"people": str(user.person_id)})
+        assert response.status_code == 303
         return path
 
     def test_a_co_author_writes_background_proposal_and_annexes_and_nothing_else(
         self, office, db_session, world, meeting, as_user
     ):
         user = world.group_users[0]
-        path = self.named(office, db_session, meeting, user)
+        path = self.add_co_author(office, db_session, meeting, user)
         author = as_user(user)
 
         assert "Skriv underlaget till" in author.get("/oversikt").words
@@ -297,14 +299,14 @@ class TestCoAuthors:
         assert author.get(f"{DAY}/dagordning").status_code in {403, 404}
         assert author.get(path).status_code == 403
 
-    def test_two_at_once_never_lose_text(self, office, db_session, world, meeting, as_user):
+    def test_concurrent_edits_show_both_texts(self, office, db_session, world, meeting, as_user):
         user = world.group_users[0]
-        path = self.named(office, db_session, meeting, user)
+        path = self.add_co_author(office, db_session, meeting, user)
         author = as_user(user)
-        mine, theirs = author.get(f"{path}/skriv").form(), item_form(office, path)
-        office.post(path, data=theirs | {"background": "Kansliets text"})
+        author_form, office_form = author.get(f"{path}/skriv").form(), item_form(office, path)
+        office.post(path, data=office_form | {"background": "Kansliets text"})
 
-        page = author.post(f"{path}/skriv", data=mine | {"background": "Min text"})
+        page = author.post(f"{path}/skriv", data=author_form | {"background": "Min text"})
 
         assert page.status_code == 409
         assert "Kansliets text" in page.words
@@ -314,19 +316,23 @@ class TestCoAuthors:
         self, office, db_session, world, meeting, as_user
     ):
         user = world.group_users[0]
-        path = self.named(office, db_session, meeting, user)
+        path = self.add_co_author(office, db_session, meeting, user)
         author = as_user(user)
         form = author.get(f"{path}/skriv").form()
-        as_script = {"Accept": "application/json"}
+        json_headers = {"Accept": "application/json"}
 
-        saved = author.post(f"{path}/skriv", data=form | {"background": "Nytt"}, headers=as_script)
-        wrong = author.post(f"{path}/skriv", data=form | {"background": "\x07"}, headers=as_script)
+        saved = author.post(
+            f"{path}/skriv", data=form | {"background": "Nytt"}, headers=json_headers
+        )
+        wrong = author.post(
+            f"{path}/skriv", data=form | {"background": "\x07"}, headers=json_headers
+        )
 
-        assert number_in(saved.json) > 1
-        assert [one["name"] for one in wrong.json["wrong"]] == ["background"]
+        assert get_version_number(saved.json) > 1
+        assert [error["name"] for error in wrong.json["wrong"]] == ["background"]
 
     def test_others_do_not_find_the_item(self, office, db_session, world, meeting, as_user):
-        path = self.named(office, db_session, meeting, world.group_users[0])
+        path = self.add_co_author(office, db_session, meeting, world.group_users[0])
 
         other = as_user(world.group_users[1])
 
@@ -356,13 +362,13 @@ class TestCoAuthors:
                 person_ids=[stranger.id],
             )
 
-    def test_naming_the_same_again_changes_nothing_and_a_removed_item_lets_go(
+    def test_adding_a_co_author_is_idempotent_and_ends_when_the_item_is_removed(
         self, office, db_session, world, meeting
     ):
         user = world.group_users[0]
-        path = self.named(office, db_session, meeting, user)
+        path = self.add_co_author(office, db_session, meeting, user)
         assert user.person.name in open_item(office, path).words
-        self.named(office, db_session, meeting, user)
+        self.add_co_author(office, db_session, meeting, user)
 
         office.post(f"{path}/ta-bort")
 
@@ -385,7 +391,7 @@ def test_no_role_alone_writes_somebody_elses_item(client, sign_in, world, meetin
     assert client.get(f"{DAY}/dagordning/{number}/skriv").status_code == 404
 
 
-def test_a_member_finds_the_way_to_wish_and_the_times_on_the_meetings_page(
+def test_meeting_page_shows_members_the_request_link_and_starting_times(
     db_session, world, seed, as_user
 ):
     agenda.add_item(

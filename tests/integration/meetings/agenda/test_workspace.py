@@ -22,7 +22,7 @@ class TestWorkspace:
         assert office.get(DAY).status_code == 200
         assert member.get(DAY).status_code == 200
 
-    def test_what_other_packages_have_is_shown(self, office, seed):
+    def test_panels_from_other_packages_are_shown(self, office, seed):
         from app.meetings.agenda.domain import Panel, PanelLack, PanelLink
 
         panel = Panel(
@@ -44,7 +44,7 @@ class TestWorkspace:
         for text in ("Underlag", "Ett dokument", "Något saknas i underlaget", "nästa steg enligt"):
             assert text in words
 
-    def test_the_office_is_told_what_is_missing_with_links(self, office, db_session, seed):
+    def test_office_sees_warnings_with_links(self, office, db_session, seed):
         number = item_id(db_session, seed, "10")
 
         page = office.get(DAY)
@@ -53,9 +53,7 @@ class TestWorkspace:
         assert links[f"{DAY}/dagordning?oppen={number}#arende-{number}"] is not None
         assert "Ärende 10 har inget förslag till beslut" in page.words
 
-    def test_without_any_member_the_way_to_the_association_is_shown(
-        self, office, db_session, world
-    ):
+    def test_meeting_without_seated_members_shows_a_warning(self, office, db_session, world):
         make.create_meeting(db_session, world, held_on=date(2030, 1, 10))
 
         page = office.get("/sammantraden/2030-01-10")

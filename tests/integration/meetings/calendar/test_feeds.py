@@ -14,25 +14,27 @@ from tests.factories import meetings as make
 PUBLIC = "/kalender/sammantraden.ics"
 
 
-def events(browser, path):
-    read = vobject.readOne(browser.get(path).text)
-    return {event.uid.value: event for event in getattr(read, "vevent_list", [])}
+def fetch_events(browser, path):
+    calendar = vobject.readOne(browser.get(path).text)
+    return {event.uid.value: event for event in getattr(calendar, "vevent_list", [])}
 
 
-def make_address(browser):
+def create_feed_url(browser):
     page = browser.post("/kalender")
-    found = next(one.text for one in page.tree.iter("code") if "/egen/" in (one.text or ""))
-    return found[found.index("/kalender/egen/") :]
+    url = next(
+        element.text for element in page.tree.iter("code") if "/egen/" in (element.text or "")
+    )
+    return url[url.index("/kalender/egen/") :]
 
 
-def test_rule_o5_the_public_calendar_holds_only_what_has_been_called(new_client, db_session, world):
+def test_rule_o5_public_calendar_lists_only_summoned_meetings(new_client, db_session, world):
     meeting = make.create_meeting(db_session, world, digital_link="https://mote.example/1")
-    assert events(new_client(), PUBLIC) == {}
+    assert fetch_events(new_client(), PUBLIC) == {}
 
     make.send_summons(db_session, world, meeting)
 
-    found = events(new_client(), PUBLIC)[meeting.calendar_uid]
-    assert found.dtstart.value.date() == meeting.held_on
+    event = fetch_events(new_client(), PUBLIC)[meeting.calendar_uid]
+    assert event.dtstart.value.date() == meeting.held_on
     assert "mote.example" not in new_client().get(PUBLIC).text
 
 
@@ -41,14 +43,14 @@ def test_ones_own_calendar_has_the_meetings_and_the_offices_has_deadlines(
 ):
     planned = make.create_meeting(db_session, world)
     db_session.commit()
-    address = make_address(office)
+    feed_url = create_feed_url(office)
 
-    found = events(new_client(), address)
+    events_by_uid = fetch_events(new_client(), feed_url)
 
-    meeting = found[planned.calendar_uid]
+    meeting = events_by_uid[planned.calendar_uid]
     assert meeting.summary.value == "Styrelsen sammanträder"
     assert meeting.dtstart.value.date() == planned.held_on
-    deadline = found[f"summons-{planned.calendar_uid}"]
+    deadline = events_by_uid[f"summons-{planned.calendar_uid}"]
     assert deadline.dtstart.value == date(2017, 2, 17)
     assert deadline.summary.value == "Kallelse senast: Styrelsen 2017-02-24"
 
@@ -60,10 +62,10 @@ def test_a_cancelled_meeting_says_so_in_the_calendar(office, new_client, db_sess
     )
     db_session.commit()
 
-    found = events(new_client(), make_address(office))
+    events_by_uid = fetch_events(new_client(), create_feed_url(office))
 
-    assert found[planned.calendar_uid].status.value == "CANCELLED"
-    assert f"summons-{planned.calendar_uid}" not in found
+    assert events_by_uid[planned.calendar_uid].status.value == "CANCELLED"
+    assert f"summons-{planned.calendar_uid}" not in events_by_uid
 
 
 def test_a_member_has_the_meetings_without_deadlines(new_client, sign_in, db_session, world):
@@ -71,27 +73,25 @@ def test_a_member_has_the_meetings_without_deadlines(new_client, sign_in, db_ses
     member = new_client()
     sign_in(member, world.chair)
 
-    found = events(new_client(), make_address(member))
+    events_by_uid = fetch_events(new_client(), create_feed_url(member))
 
-    assert set(found) == {planned.calendar_uid}
-    assert found[planned.calendar_uid].description.value == "https://mote.example/1"
+    assert set(events_by_uid) == {planned.calendar_uid}
+    assert events_by_uid[planned.calendar_uid].description.value == "https://mote.example/1"
 
 
-def test_whoever_has_no_seat_any_longer_has_an_empty_calendar(
-    new_client, sign_in, db_session, world, clock
-):
+def test_former_member_has_an_empty_calendar(new_client, sign_in, db_session, world, clock):
     make.create_meeting(db_session, world)
     member = new_client()
     sign_in(member, world.chair)
-    address = make_address(member)
+    feed_url = create_feed_url(member)
 
     clock.stop("2030-01-01T09:00")
 
-    assert events(new_client(), address) == {}
+    assert fetch_events(new_client(), feed_url) == {}
 
 
-def test_a_new_address_stops_the_old_one(office, new_client, db_session):
-    first, second = make_address(office), make_address(office)
+def test_new_feed_url_revokes_the_old_one(office, new_client, db_session):
+    first, second = create_feed_url(office), create_feed_url(office)
 
     assert new_client().get(first).status_code == 404
     assert new_client().get(second).status_code == 200
@@ -103,20 +103,22 @@ def test_a_new_address_stops_the_old_one(office, new_client, db_session):
 
 
 def test_only_the_hash_of_the_secret_is_kept(office, db_session, world):
-    token = make_address(office).removeprefix("/kalender/egen/").removesuffix(".ics")
+    token = create_feed_url(office).removeprefix("/kalender/egen/").removesuffix(".ics")
 
     (row,) = db_session.scalars(select(CalendarFeed)).all()
     assert token not in str(row.__dict__)
     assert len(token) >= 32
 
 
-def test_ones_own_calendar_ends_with_the_login(office, new_client, sign_in, db_session, world):
+def test_personal_feed_ends_when_the_account_is_closed(
+    office, new_client, sign_in, db_session, world
+):
     member = world.board_users[1]
     browser = new_client()
     sign_in(browser, member)
-    address = make_address(browser)
-    assert new_client().get(address).status_code == 200
+    feed_url = create_feed_url(browser)
+    assert new_client().get(feed_url).status_code == 200
 
     office.post(f"/forbundet/personer/{member.person_id}/stang-inloggningen")
 
-    assert new_client().get(address).status_code == 404
+    assert new_client().get(feed_url).status_code == 404

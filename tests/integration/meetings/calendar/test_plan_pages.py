@@ -53,20 +53,20 @@ def test_a_day_is_changed_and_taken_out_on_its_page(office, proposed):
 
 
 @pytest.mark.parametrize("page", ["nytt", "day"])
-def test_a_wrong_day_is_told_beside_the_field_and_what_was_typed_stays(office, proposed, page):
+def test_invalid_date_shows_a_field_error_and_keeps_the_input(office, proposed, page):
     links = [a.get("href", "") for a in office.get(PLAN).tree.iter("a")]
-    own = next(link for link in links if link.startswith(f"{PLAN}/") and link[-1].isdigit())
-    address = f"{PLAN}/nytt" if page == "nytt" else own
-    form = office.get(address).form() | {"held_on": "2018-06-16", "place": "Kommunhuset"}
+    day_url = next(link for link in links if link.startswith(f"{PLAN}/") and link[-1].isdigit())
+    url = f"{PLAN}/nytt" if page == "nytt" else day_url
+    form = office.get(url).form() | {"held_on": "2018-06-16", "place": "Kommunhuset"}
 
-    answer = office.post(address, data=form)
+    response = office.post(url, data=form)
 
-    assert answer.status_code == 422
-    assert "Välj en dag under 2017." in answer.words
-    assert answer.value("place") == "Kommunhuset"
+    assert response.status_code == 422
+    assert "Välj en dag under 2017." in response.words
+    assert response.value("place") == "Kommunhuset"
 
 
-def test_a_duty_is_noted_and_taken_back_on_its_page(office, world):
+def test_duty_is_marked_done_and_undone_on_its_page(office, world):
     assert "Årsredovisning för 2016" in office.get(PLAN).words
     form = office.get(DUTY).form()
     wrong = office.post(DUTY, data=form | {"done_on": "2017-02-16", "reference": "§ 12"})
@@ -86,16 +86,18 @@ def test_a_duty_is_noted_and_taken_back_on_its_page(office, world):
 def test_a_duty_that_is_not_done_is_a_task_after_the_turn_of_the_year(app, db_session, world):
     director = cycle.office(world)
 
-    def left_after(kind, day=date(2018, 1, 5)):
+    def list_task_urls_after_marking(kind, day=date(2018, 1, 5)):
         done = {"year": 2017, "kind": kind, "done_on": date(2017, 2, 10), "reference": "§ 3"}
         calendar.mark_duty(db_session, actor=director, **done)
         with app.test_request_context():
-            return [one.href for one in list_duty_tasks(db_session, director, day)]
+            return [task.href for task in list_duty_tasks(db_session, director, day)]
 
-    late = [f"{PLAN}/uppgift/{one}" for one in ("consultation", "budget")]
-    assert left_after(DutyKind.ANNUAL_REPORT) == late
-    assert not set(late) & set(left_after(DutyKind.ANNUAL_REPORT, date(2018, 10, 1)))
-    assert left_after(DutyKind.BUDGET) == []
+    late = [f"{PLAN}/uppgift/{duty_slug}" for duty_slug in ("consultation", "budget")]
+    assert list_task_urls_after_marking(DutyKind.ANNUAL_REPORT) == late
+    assert not set(late) & set(
+        list_task_urls_after_marking(DutyKind.ANNUAL_REPORT, date(2018, 10, 1))
+    )
+    assert list_task_urls_after_marking(DutyKind.BUDGET) == []
 
 
 @pytest.mark.parametrize(
@@ -146,17 +148,15 @@ def test_rule_f18_a_cancelled_meeting_does_not_decide_the_budget(office, propose
     assert lacking in office.get(PLAN).words
 
 
-def test_the_year_asks_a_known_number_of_statements(office, proposed, counting):
+def test_plan_page_stays_within_its_statement_budget(office, proposed, counting):
     office.post(f"{PLAN}/faststall")
     office.get(PLAN)
-    with counting() as seen:
+    with counting() as statements:
         office.get(PLAN)
-    assert len(seen) <= 13, "\n".join(seen)
+    assert len(statements) <= 13, "\n".join(statements)
 
 
-def test_a_meeting_that_was_planned_by_itself_stands_in_the_year(
-    office, db_session, world, proposed
-):
+def test_separately_planned_meeting_is_listed_in_the_plan(office, db_session, world, proposed):
     office.post(f"{PLAN}/faststall")
     make.create_meeting(db_session, world, held_on=date(2017, 5, 3))
     make.create_meeting(db_session, world, held_on=date(2018, 1, 17))
@@ -173,10 +173,14 @@ def test_a_meeting_that_was_planned_by_itself_stands_in_the_year(
     assert "Föreslå en plan" in unplanned.words
 
 
-def test_a_duty_that_does_not_concern_the_association_is_put_aside(office, world):
+def test_duty_can_be_marked_not_applicable(office, world):
     page = office.get("/sammantraden/plan/2017/uppgift/annual_report")
-    form = next(one for one in page.tree.iter("form") if "galler-inte" in (one.get("action") or ""))
+    form = next(
+        form_element
+        for form_element in page.tree.iter("form")
+        if "galler-inte" in (form_element.get("action") or "")
+    )
 
-    done = office.post(form.get("action"))
+    response = office.post(form.get("action"))
 
-    assert "Inte aktuellt" in office.get(done.location).words
+    assert "Inte aktuellt" in office.get(response.location).words

@@ -32,7 +32,7 @@ def plan(db_session, director, earlier, board_id):
     return services.propose_plan(db_session, actor=director, body_id=board_id, year=2017)
 
 
-def facts(day, start=time(9), end=time(15), place="Kommunhuset"):
+def build_day_facts(day, start=time(9), end=time(15), place="Kommunhuset"):
     return DayFacts(day, start, end, place)
 
 
@@ -42,48 +42,46 @@ def test_a_proposal_follows_the_year_before(plan):
     assert plan.state is PlanState.PROPOSED
 
 
-def test_nobody_is_proposed_to_meet_on_a_day_that_has_been(
-    db_session, director, earlier, board_id, clock
-):
+def test_proposal_skips_past_dates(db_session, director, earlier, board_id, clock):
     clock.stop("2017-06-01T09:00")
 
-    made = services.propose_plan(db_session, actor=director, body_id=board_id, year=2017)
+    proposal = services.propose_plan(db_session, actor=director, body_id=board_id, year=2017)
 
-    assert [day.held_on for day in made.days] == [date(2017, 11, 17)]
+    assert [day.held_on for day in proposal.days] == [date(2017, 11, 17)]
 
 
-def test_a_cancelled_meeting_is_no_pattern(db_session, director, earlier, board_id):
+def test_proposal_ignores_last_years_cancelled_meeting(db_session, director, earlier, board_id):
     summoning.cancel_meeting(
         db_session, actor=director, meeting=earlier[0], reason="Förhinder", link=""
     )
 
-    made = services.propose_plan(db_session, actor=director, body_id=board_id, year=2017)
+    proposal = services.propose_plan(db_session, actor=director, body_id=board_id, year=2017)
 
-    assert [day.held_on for day in made.days] == [date(2017, 11, 17)]
+    assert [day.held_on for day in proposal.days] == [date(2017, 11, 17)]
 
 
 def test_meetings_that_are_planned_already_are_the_plan(db_session, director, earlier, board_id):
-    made = services.propose_plan(db_session, actor=director, body_id=board_id, year=2016)
+    proposal = services.propose_plan(db_session, actor=director, body_id=board_id, year=2016)
 
-    assert [day.meeting_id for day in made.days] == [one.id for one in earlier]
+    assert [day.meeting_id for day in proposal.days] == [meeting.id for meeting in earlier]
 
 
-def test_a_cancelled_meeting_is_not_taken_in(db_session, director, earlier, board_id):
+def test_proposal_excludes_the_years_cancelled_meeting(db_session, director, earlier, board_id):
     summoning.cancel_meeting(
         db_session, actor=director, meeting=earlier[0], reason="Förhinder", link=""
     )
 
-    made = services.propose_plan(db_session, actor=director, body_id=board_id, year=2016)
+    proposal = services.propose_plan(db_session, actor=director, body_id=board_id, year=2016)
 
-    assert [day.meeting_id for day in made.days] == [earlier[1].id]
+    assert [day.meeting_id for day in proposal.days] == [earlier[1].id]
 
 
 def test_without_an_earlier_year_a_plan_begins_empty(db_session, director, world, board_id):
-    made = services.propose_plan(db_session, actor=director, body_id=board_id, year=2017)
+    proposal = services.propose_plan(db_session, actor=director, body_id=board_id, year=2017)
 
-    assert made.days == []
+    assert proposal.days == []
     with pytest.raises(DomainError, match=r"plan\.empty"):
-        services.adopt_plan(db_session, actor=director, plan=made)
+        services.adopt_plan(db_session, actor=director, plan=proposal)
 
 
 def test_a_year_has_one_plan(db_session, director, plan, board_id):
@@ -106,14 +104,14 @@ def test_adopting_makes_meetings_once(db_session, director, plan):
     assert services.adopt_plan(db_session, actor=director, plan=plan) == 0
 
     assert plan.state is PlanState.ADOPTED
-    held = select(Meeting.held_on).where(Meeting.held_on > date(2017, 1, 1))
-    assert sorted(db_session.scalars(held)) == [date(2017, 2, 24), date(2017, 11, 17)]
+    dates_query = select(Meeting.held_on).where(Meeting.held_on > date(2017, 1, 1))
+    assert sorted(db_session.scalars(dates_query)) == [date(2017, 2, 24), date(2017, 11, 17)]
 
 
 def test_adopting_takes_a_meeting_that_somebody_planned_meanwhile(
     db_session, director, plan, board_id
 ):
-    own = agenda_services.create_meeting(
+    existing_meeting = agenda_services.create_meeting(
         db_session,
         actor=director,
         body_id=board_id,
@@ -124,25 +122,33 @@ def test_adopting_takes_a_meeting_that_somebody_planned_meanwhile(
     )
 
     assert services.adopt_plan(db_session, actor=director, plan=plan) == 1
-    assert plan.days[0].meeting_id == own.id
+    assert plan.days[0].meeting_id == existing_meeting.id
 
 
 def test_a_day_added_to_an_adopted_plan_is_a_meeting_at_once(db_session, director, plan):
     services.adopt_plan(db_session, actor=director, plan=plan)
 
-    made = services.add_day(db_session, actor=director, plan=plan, facts=facts(date(2017, 6, 16)))
+    planned_day = services.add_day(
+        db_session, actor=director, plan=plan, facts=build_day_facts(date(2017, 6, 16))
+    )
 
-    assert made.meeting_id is not None
+    assert planned_day.meeting_id is not None
 
 
 def test_a_day_is_added_changed_and_taken_out(db_session, director, plan):
-    made = services.add_day(db_session, actor=director, plan=plan, facts=facts(date(2017, 6, 16)))
-    services.edit_day(
-        db_session, actor=director, plan=plan, day_id=made.id, facts=facts(date(2017, 6, 15))
+    planned_day = services.add_day(
+        db_session, actor=director, plan=plan, facts=build_day_facts(date(2017, 6, 16))
     )
-    assert made.held_on == date(2017, 6, 15)
+    services.edit_day(
+        db_session,
+        actor=director,
+        plan=plan,
+        day_id=planned_day.id,
+        facts=build_day_facts(date(2017, 6, 15)),
+    )
+    assert planned_day.held_on == date(2017, 6, 15)
 
-    services.remove_day(db_session, actor=director, plan=plan, day_id=made.id)
+    services.remove_day(db_session, actor=director, plan=plan, day_id=planned_day.id)
 
     assert len(plan.days) == 2
 
@@ -150,24 +156,28 @@ def test_a_day_is_added_changed_and_taken_out(db_session, director, plan):
 @pytest.mark.parametrize(
     ("wrong", "code"),
     [
-        (facts(date(2018, 2, 24)), "plan.wrong_year"),
-        (facts(date(2017, 11, 17)), "plan.day_taken"),
-        (facts(date(2017, 6, 16), end=time(9)), "meeting.ends_before_start"),
-        (facts(date(2017, 6, 16), place=" "), "plan.no_place"),
+        (build_day_facts(date(2018, 2, 24)), "plan.wrong_year"),
+        (build_day_facts(date(2017, 11, 17)), "plan.day_taken"),
+        (build_day_facts(date(2017, 6, 16), end=time(9)), "meeting.ends_before_start"),
+        (build_day_facts(date(2017, 6, 16), place=" "), "plan.no_place"),
     ],
 )
-def test_a_day_that_cannot_be_is_refused(db_session, director, plan, wrong, code):
+def test_invalid_day_is_refused(db_session, director, plan, wrong, code):
     with pytest.raises(DomainError, match=code):
         services.add_day(db_session, actor=director, plan=plan, facts=wrong)
 
 
-def test_what_has_become_a_meeting_is_changed_on_its_own_page(db_session, director, plan):
+def test_day_that_became_a_meeting_cannot_be_edited_in_the_plan(db_session, director, plan):
     services.adopt_plan(db_session, actor=director, plan=plan)
     day = plan.days[0]
 
     with pytest.raises(DomainError, match="already_meeting"):
         services.edit_day(
-            db_session, actor=director, plan=plan, day_id=day.id, facts=facts(date(2017, 3, 1))
+            db_session,
+            actor=director,
+            plan=plan,
+            day_id=day.id,
+            facts=build_day_facts(date(2017, 3, 1)),
         )
     with pytest.raises(DomainError, match="already_meeting"):
         services.remove_day(db_session, actor=director, plan=plan, day_id=day.id)
@@ -178,12 +188,12 @@ def test_another_plans_day_is_not_found(plan):
         queries.get_planned_day(plan, 0)
 
 
-def done(session):
-    asked = queries.list_duties(session, 2017)
-    return {duty.kind: (duty.done_on, duty.reference) for duty in asked if duty.done_on}
+def map_done_duties(session):
+    duties = queries.list_duties(session, 2017)
+    return {duty.kind: (duty.done_on, duty.reference) for duty in duties if duty.done_on}
 
 
-def test_a_duty_is_noted_corrected_and_taken_back(db_session, director, world):
+def test_duty_is_marked_corrected_and_unmarked(db_session, director, world):
     for reference in ("§ 12", "§ 13"):
         services.mark_duty(
             db_session,
@@ -193,18 +203,18 @@ def test_a_duty_is_noted_corrected_and_taken_back(db_session, director, world):
             done_on=date(2017, 2, 10),
             reference=reference,
         )
-    assert done(db_session) == {DutyKind.ANNUAL_REPORT: (date(2017, 2, 10), "§ 13")}
+    assert map_done_duties(db_session) == {DutyKind.ANNUAL_REPORT: (date(2017, 2, 10), "§ 13")}
 
     for _ in range(2):
         services.unmark_duty(db_session, actor=director, year=2017, kind=DutyKind.ANNUAL_REPORT)
-    assert done(db_session) == {}
+    assert map_done_duties(db_session) == {}
 
 
 @pytest.mark.parametrize(
     ("done_on", "reference", "code"),
     [(date(2017, 2, 16), "§ 12", "duty.future"), (date(2017, 2, 15), " ", "duty.no_reference")],
 )
-def test_a_duty_needs_a_day_that_was_and_a_reference(
+def test_duty_needs_a_past_date_and_a_reference(
     db_session, director, world, done_on, reference, code
 ):
     with pytest.raises(DomainError, match=code):
@@ -258,35 +268,35 @@ def test_the_plan_as_a_word_document(db_session, director, plan):
         reference="§ 12",
     )
 
-    made = services.render_plan(db_session, plan=plan)
+    rendered = services.render_plan(db_session, plan=plan)
 
-    document = docx.Document(BytesIO(made.content))
+    document = docx.Document(BytesIO(rendered.content))
     cells = [[cell.text for cell in row.cells] for table in document.tables for row in table.rows]
     assert ["fre 24 feb", "09.00–15.00", "Folkets hus, Älvby", "13 jan"] in [
         row[:4] for row in cells
     ]
     assert ["Årsredovisning för 2016", "31 mars", "2017-02-10, § 12"] in cells
-    assert made.gaps == ()
+    assert rendered.gaps == ()
 
 
 def test_the_word_document_has_the_day_that_a_meeting_was_moved_to(db_session, director, plan):
     services.adopt_plan(db_session, actor=director, plan=plan)
-    held = next(day.meeting for day in plan.days if day.meeting)
-    held.held_on, held.place = date(2017, 3, 10), "Stadshuset"
+    meeting = next(day.meeting for day in plan.days if day.meeting)
+    meeting.held_on, meeting.place = date(2017, 3, 10), "Stadshuset"
     db_session.flush()
 
-    made = services.render_plan(db_session, plan=plan)
+    rendered = services.render_plan(db_session, plan=plan)
 
-    tables = docx.Document(BytesIO(made.content)).tables
+    tables = docx.Document(BytesIO(rendered.content)).tables
     cells = [[cell.text for cell in row.cells] for table in tables for row in table.rows]
     assert ["fre 10 mars", "Stadshuset"] in [[row[0], row[2]] for row in cells]
 
-    held.state = MeetingState.CANCELLED
+    meeting.state = MeetingState.CANCELLED
     db_session.flush()
 
-    made = services.render_plan(db_session, plan=plan)
+    rendered = services.render_plan(db_session, plan=plan)
 
-    tables = docx.Document(BytesIO(made.content)).tables
+    tables = docx.Document(BytesIO(rendered.content)).tables
     cells = [[cell.text for cell in row.cells] for table in tables for row in table.rows]
     assert ["fre 10 mars", "inställt", "Stadshuset", "–"] in [row[:4] for row in cells]
 
@@ -295,9 +305,9 @@ def test_adopting_leaves_a_meeting_at_other_hours_of_the_day_alone(
     db_session, director, plan, board_id
 ):
     evening = {"held_on": date(2017, 2, 24), "starts_at": time(18), "ends_at": time(20)}
-    own = agenda_services.create_meeting(
+    evening_meeting = agenda_services.create_meeting(
         db_session, actor=director, body_id=board_id, place="Annan plats", **evening
     )
 
     assert services.adopt_plan(db_session, actor=director, plan=plan) == 2
-    assert plan.days[0].meeting_id not in {None, own.id}
+    assert plan.days[0].meeting_id not in {None, evening_meeting.id}

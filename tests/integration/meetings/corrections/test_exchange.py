@@ -12,49 +12,60 @@ from app.meetings.corrections.models import Correction
 from app.meetings.minutes import exchange
 from app.meetings.minutes.exchange import MEETING
 from tests.factories import cycle, immediately
-from tests.integration.meetings.corrections.test_correction import correct
-from tests.integration.meetings.minutes.exchange_help import emptied
+from tests.integration.meetings.corrections.test_correction import sign_correction
+from tests.integration.meetings.minutes.exchange_help import reset_database
 
 
-def moved(app, session, database) -> tuple[bytes, bytes]:
+def export_round_trip(app, session, database) -> tuple[bytes, bytes]:
     session.commit()
     first = exchange.export_meeting(session, cycle.HELD)
-    session = emptied(app, session, database)
+    session = reset_database(app, session, database)
     exchange.import_meeting(session, actor=None, content=first)
     session.commit()
     return first, exchange.export_meeting(session, cycle.HELD)
 
 
-def test_a_paragraph_attested_at_once_survives_the_move(app, db_session, shared_database, world):
-    immediately.attested(db_session, world)
+def test_immediately_attested_paragraph_survives_export_and_import(
+    app, db_session, shared_database, world
+):
+    immediately.create_attested_paragraph(db_session, world)
 
-    first, second = moved(app, db_session, shared_database)
+    first, second = export_round_trip(app, db_session, shared_database)
 
     assert first == second
     document = json.loads(first)
     assert document["version"] == 3
-    [alone] = document["versions"]
-    assert document["paragraphs"][alone["paragraph"] - 1]["heading"] == immediately.HEADING
-    assert len(alone["attestations"]) == len(alone["signers"]) > 0
+    [paragraph_version] = document["versions"]
+    assert (
+        document["paragraphs"][paragraph_version["paragraph"] - 1]["heading"] == immediately.HEADING
+    )
+    assert len(paragraph_version["attestations"]) == len(paragraph_version["signers"]) > 0
 
 
-def test_a_rattelse_survives_the_move(app, db_session, shared_database, world):
-    meeting, _ = cycle.attested(db_session, world)
-    made = correct(db_session, world, meeting)
-    said = (made.number, made.was, made.should_be, made.made_by, made.sha256, made.assurance)
+def test_correction_survives_export_and_import(app, db_session, shared_database, world):
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    correction = sign_correction(db_session, world, meeting)
+    original_values = (
+        correction.number,
+        correction.was,
+        correction.should_be,
+        correction.made_by,
+        correction.sha256,
+        correction.assurance,
+    )
 
-    first, second = moved(app, db_session, shared_database)
+    first, second = export_round_trip(app, db_session, shared_database)
 
     assert first == second
     assert json.loads(first)["version"] == 3
-    there = db_session.scalars(select(Correction)).one()
-    assert said == (
-        there.number, there.was, there.should_be, there.made_by, there.sha256, there.assurance
+    imported = db_session.scalars(select(Correction)).one()
+    assert original_values == (
+        imported.number, imported.was, imported.should_be, imported.made_by, imported.sha256, imported.assurance
     )  # fmt: skip
 
 
-def test_who_knows_only_the_first_version_reads_a_meeting_without_them(db_session, world):
-    cycle.summoned(db_session, world)
+def test_meeting_without_later_features_is_exported_as_version_1(db_session, world):
+    cycle.create_summoned_meeting(db_session, world)
 
     document = json.loads(exchange.export_meeting(db_session, cycle.HELD))
 
@@ -63,14 +74,14 @@ def test_who_knows_only_the_first_version_reads_a_meeting_without_them(db_sessio
     assert "ruling" not in document["agenda"][0]
 
 
-def test_what_cases_and_people_got_later_is_left_out_when_it_says_nothing(db_session, world):
-    meeting = cycle.summoned(db_session, world)
+def test_later_case_and_person_fields_are_omitted_when_empty(db_session, world):
+    meeting = cycle.create_summoned_meeting(db_session, world)
     later = {"case_file.counterpart": 2, "person.telephone": 2}
     form = replace(MEETING, later=MEETING.later | later)
 
     document = json.loads(export_file(db_session, form, meeting))
 
-    assert [one for one in document["cases"] if "counterpart" in one] == []
-    told = [one["telephone"] for one in document["people"] if "telephone" in one]
-    assert "" not in told
-    assert document["version"] == (2 if told else 1)
+    assert [case for case in document["cases"] if "counterpart" in case] == []
+    telephones = [person["telephone"] for person in document["people"] if "telephone" in person]
+    assert "" not in telephones
+    assert document["version"] == (2 if telephones else 1)

@@ -13,31 +13,31 @@ from app.meetings.minutes.services import access
 from tests.factories import cycle, immediately
 from tests.factories.people import PASSWORD
 from tests.support.oidc_provider import bind, press_eid
-from tests.support.second_factor import strong
+from tests.support.second_factor import build_signing_credentials
 
 DAY = "/sammantraden/2016-11-18"
-TYPED = {
+CORRECTION_FORM = {
     "was": "den 31 mars 2017",
     "should_be": "den 31 maj 2017",
     "reason": "Slutdagen blev fel.",
 }
 
 
-def sign_page(session, world, browser, number):
+def sign_correction(session, world, browser, number):
     """Write, review and sign a correction, and return the response."""
-    page = f"{DAY}/paragraf/{number}/ratta"
-    shown = browser.post(page, data=TYPED)
-    sha256 = re.search(r'name="sha256"[^>]* value="(\w+)"', shown.text)[1]
-    proof = strong(session, world.chair, PASSWORD)
+    url = f"{DAY}/paragraf/{number}/ratta"
+    review_page = browser.post(url, data=CORRECTION_FORM)
+    sha256 = re.search(r'name="sha256"[^>]* value="(\w+)"', review_page.text)[1]
+    proof = build_signing_credentials(session, world.chair, PASSWORD)
     session.commit()
-    return browser.post(f"{page}/underteckna", data={**TYPED, "sha256": sha256, **proof})
+    return browser.post(f"{url}/underteckna", data={**CORRECTION_FORM, "sha256": sha256, **proof})
 
 
 @pytest.fixture
 def attested(db_session, world):
     """The number of a § of attested minutes."""
-    meeting, _ = cycle.attested(db_session, world)
-    number = immediately.the_paragraph(db_session, meeting).number
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    number = immediately.get_case_paragraph(db_session, meeting).number
     db_session.commit()
     return number
 
@@ -46,30 +46,33 @@ def test_rule_unl_the_chair_writes_reviews_and_signs_a_rattelse(
     as_user, db_session, world, attested, counting
 ):
     chair = as_user(world.chair)
-    page = f"{DAY}/paragraf/{attested}/ratta"
+    url = f"{DAY}/paragraf/{attested}/ratta"
 
-    form = chair.get(page)
+    form = chair.get(url)
     assert "36 § förvaltningslagen" in form.text
     assert "kräver ett nytt beslut" in form.text
-    assert TYPED["was"] in form.text
-    wrong = chair.post(page, data={**TYPED, "was": "något annat"})
+    assert CORRECTION_FORM["was"] in form.text
+    wrong = chair.post(url, data={**CORRECTION_FORM, "was": "något annat"})
     assert wrong.status_code == 422
     assert "Texten finns inte i" in wrong.text
-    review = chair.post(page, data=TYPED)
+    review = chair.post(url, data=CORRECTION_FORM)
     assert "ska rätteligen vara" in review.text
 
-    answer = sign_page(db_session, world, chair, attested)
+    response = sign_correction(db_session, world, chair, attested)
 
-    assert answer.status_code == 303
-    again = {**TYPED, "sha256": re.search(r'name="sha256"[^>]* value="(\w+)"', review.text)[1]}
-    told = chair.post(f"{page}/underteckna", data=again, follow_redirects=True).text
-    assert "är redan undertecknad" in told
+    assert response.status_code == 303
+    again = {
+        **CORRECTION_FORM,
+        "sha256": re.search(r'name="sha256"[^>]* value="(\w+)"', review.text)[1],
+    }
+    repeat_text = chair.post(f"{url}/underteckna", data=again, follow_redirects=True).text
+    assert "är redan undertecknad" in repeat_text
     with counting() as statements:
-        shown = chair.get(f"{DAY}/rattelser/1")
+        correction_page = chair.get(f"{DAY}/rattelser/1")
     assert len(statements) <= 18
-    assert "ska rätteligen vara ”den 31 maj 2017”" in shown.text
-    assert "förbundets sigill är inte klar" in shown.text
-    assert f"{DAY}/protokoll#p" in shown.text
+    assert "ska rätteligen vara ”den 31 maj 2017”" in correction_page.text
+    assert "förbundets sigill är inte klar" in correction_page.text
+    assert f"{DAY}/protokoll#p" in correction_page.text
     assert chair.get(f"{DAY}/rattelser/1.docx").status_code == 200
     assert chair.get(f"{DAY}/rattelser/1.pdf").status_code == 404
     assert chair.get(f"{DAY}/rattelser/2").status_code == 404
@@ -77,35 +80,36 @@ def test_rule_unl_the_chair_writes_reviews_and_signs_a_rattelse(
 
 def test_rule_unl_a_wrong_code_keeps_what_was_written(as_user, world, attested):
     chair = as_user(world.chair)
-    page = f"{DAY}/paragraf/{attested}/ratta"
-    shown = chair.post(page, data=TYPED)
-    sha256 = re.search(r'name="sha256"[^>]* value="(\w+)"', shown.text)[1]
+    url = f"{DAY}/paragraf/{attested}/ratta"
+    review_page = chair.post(url, data=CORRECTION_FORM)
+    sha256 = re.search(r'name="sha256"[^>]* value="(\w+)"', review_page.text)[1]
 
-    answer = chair.post(
-        f"{page}/underteckna", data={**TYPED, "sha256": sha256, "password": "fel", "code": "1"}
+    response = chair.post(
+        f"{url}/underteckna",
+        data={**CORRECTION_FORM, "sha256": sha256, "password": "fel", "code": "1"},
     )
 
-    assert answer.status_code == 422
-    assert TYPED["should_be"] in answer.text
+    assert response.status_code == 422
+    assert CORRECTION_FORM["should_be"] in response.text
 
 
 def test_rule_unl_a_rattelse_is_shown_at_its_paragraph_in_the_list_and_on_the_case(
     as_user, db_session, world, attested
 ):
     chair = as_user(world.chair)
-    sign_page(db_session, world, chair, attested)
+    sign_correction(db_session, world, chair, attested)
 
-    told = "Rättelse 1"
-    address = f"{DAY}/rattelser/1"
+    title = "Rättelse 1"
+    url = f"{DAY}/rattelser/1"
     minutes = chair.get(f"{DAY}/protokoll")
-    assert told in minutes.text
-    assert address in minutes.text
-    assert address in chair.get("/sammantraden/beslut/2016").text
+    assert title in minutes.text
+    assert url in minutes.text
+    assert url in chair.get("/sammantraden/beslut/2016").text
     assert f"{DAY}/rattelser" in chair.get(f"{DAY}/efter").text
     office = as_user(world.director)
     listed = office.get(f"{DAY}/rattelser")
     assert "Skapa en rättelse" in listed.text
-    assert address in listed.text
+    assert url in listed.text
     extract = office.get(f"{DAY}/utdrag/{attested}")
     assert "ska rätteligen vara" in extract.text
     case_id = db_session.scalar(
@@ -114,7 +118,7 @@ def test_rule_unl_a_rattelse_is_shown_at_its_paragraph_in_the_list_and_on_the_ca
         )
     )
     case = office.get(f"/diarium/{case_id}").text
-    assert address in case
+    assert url in case
     assert "Rättelser" in case
 
 
@@ -122,7 +126,7 @@ def test_rule_unl_who_may_correct_and_who_may_read(as_user, db_session, world, a
     member = as_user(world.board_users[4])
     assert member.get(f"{DAY}/paragraf/{attested}/ratta").status_code == 403
     assert as_user(world.administrator).get(f"{DAY}/paragraf/{attested}/ratta").status_code == 403
-    sign_page(db_session, world, as_user(world.chair), attested)
+    sign_correction(db_session, world, as_user(world.chair), attested)
 
     for user in (world.board_users[4], world.auditor, world.administrator):
         assert as_user(user).get(f"{DAY}/rattelser/1").status_code == 200
@@ -132,8 +136,8 @@ def test_rule_unl_who_may_correct_and_who_may_read(as_user, db_session, world, a
 def test_rule_o5_before_the_minutes_are_attested_there_are_no_such_pages(
     as_user, db_session, world
 ):
-    meeting, _ = cycle.frozen(db_session, world)
-    number = immediately.the_paragraph(db_session, meeting).number
+    meeting, _ = cycle.create_frozen_minutes(db_session, world)
+    number = immediately.get_case_paragraph(db_session, meeting).number
     chair = as_user(world.chair)
 
     assert chair.get(f"{DAY}/rattelser").status_code == 404
@@ -141,20 +145,20 @@ def test_rule_o5_before_the_minutes_are_attested_there_are_no_such_pages(
     assert "Rättelser" not in chair.get(DAY).text
 
 
-def test_rule_unl_of_a_paragraph_attested_at_once_the_rattelse_leads_to_its_own_page(
+def test_rule_unl_correction_links_to_the_immediately_attested_paragraph(
     as_user, db_session, world
 ):
-    meeting, _ = immediately.attested(db_session, world)
-    one = immediately.the_paragraph(db_session, meeting)
+    meeting, _ = immediately.create_attested_paragraph(db_session, world)
+    paragraph = immediately.get_case_paragraph(db_session, meeting)
     chair = as_user(world.chair)
 
-    sign_page(db_session, world, chair, one.number)
+    sign_correction(db_session, world, chair, paragraph.number)
 
-    shown = chair.get(f"{DAY}/rattelser/1")
-    assert f"{DAY}/paragraf/{one.number}/omedelbar" in shown.text
-    assert chair.get(f"{DAY}/paragraf/{one.number + 1}/ratta").status_code == 404
-    told = access.map_notes_by_paragraph(db_session, [one.id])
-    assert told[one.id][0].title == "Rättelse 1"
+    page = chair.get(f"{DAY}/rattelser/1")
+    assert f"{DAY}/paragraf/{paragraph.number}/omedelbar" in page.text
+    assert chair.get(f"{DAY}/paragraf/{paragraph.number + 1}/ratta").status_code == 404
+    notes_by_paragraph = access.map_notes_by_paragraph(db_session, [paragraph.id])
+    assert notes_by_paragraph[paragraph.id][0].title == "Rättelse 1"
 
 
 @pytest.mark.oidc
@@ -162,6 +166,6 @@ def test_a_correction_is_signed_with_eid(attested, provider, as_user, db_session
     bind(db_session, world.chair)
     chair, path = as_user(world.chair), f"{DAY}/paragraf/{attested}/ratta"
 
-    provider.visit(chair, f"{path}/underteckna", press_eid(chair.post(path, data=TYPED)))
+    provider.visit(chair, f"{path}/underteckna", press_eid(chair.post(path, data=CORRECTION_FORM)))
 
     assert db_session.scalars(select(Correction.assurance)).all() == ["eid"]

@@ -7,15 +7,15 @@ import pytest
 from tests.factories import cycle
 from tests.factories.minutes import seed_minutes_opened
 from tests.integration.after_the_meeting import world
-from tests.integration.meetings.minutes.outcome_help import Held
+from tests.integration.meetings.minutes.outcome_help import HeldMeeting
 
 __all__ = ["world"]
 
 
 @pytest.fixture
-def held(db_session, world):
+def held_meeting(db_session, world):
     """A meeting of that association with its minutes drafted."""
-    return Held(db_session, world, cycle.drafted(db_session, world))
+    return HeldMeeting(db_session, world, cycle.create_closed_meeting(db_session, world))
 
 
 @pytest.fixture

@@ -22,73 +22,77 @@ from app.meetings.minutes.services import deliberating
 from tests.factories.minutes import SeedMeeting
 
 YES, NO, ABSTAINS = Choice
-AT = 62
+PARAGRAPH_NUMBER = 62
 SIDES = {"yes": PROPOSAL, "no": REJECTION}
 
 
-def call(made: SeedMeeting, service: Any, number: int = AT, **values: Any) -> Any:
+def call_for_paragraph(
+    seed_meeting: SeedMeeting, service: Any, number: int = PARAGRAPH_NUMBER, **values: Any
+) -> Any:
     """Call a service for a § number."""
     return service(
-        made.session,
-        actor=made.actor,
-        meeting=made.meeting,
-        paragraph_id=made.paragraph(number),
+        seed_meeting.session,
+        actor=seed_meeting.actor,
+        meeting=seed_meeting.meeting,
+        paragraph_id=seed_meeting.paragraph(number),
         **values,
     )
 
 
-def happened(made: SeedMeeting, number: int = AT) -> Deliberation:
+def get_deliberation(seed_meeting: SeedMeeting, number: int = PARAGRAPH_NUMBER) -> Deliberation:
     """Return the motions, ballots and dissents recorded at a §."""
-    found = made.facts.paragraph(made.paragraph(number))
-    assert found is not None
-    return found.deliberation
+    paragraph = seed_meeting.facts.paragraph(seed_meeting.paragraph(number))
+    assert paragraph is not None
+    return paragraph.deliberation
 
 
-def motion(made: SeedMeeting, *movers: str, **values: Any) -> Any:
+def save_motion(seed_meeting: SeedMeeting, *movers: str, **values: Any) -> Any:
     version = values.pop("version", 0)
     fact = MotionFacts(
         values.pop("id", 0),
         values.pop("kind", MotionKind.REJECTION),
-        tuple(made.attendee(key) for key in movers),
+        tuple(seed_meeting.attendee(key) for key in movers),
         **values,
     )
-    return call(made, deliberating.save_motion, motion=fact, version=version)
+    return call_for_paragraph(seed_meeting, deliberating.save_motion, motion=fact, version=version)
 
 
-def option_of(row: Any) -> Option:
+def build_option(row: Any) -> Option:
     """Return a saved motion as one side of a question."""
     return Option(OptionKind.MOTION, row.id)
 
 
-def ballot(made: SeedMeeting, choices: dict[str, Choice], **values: Any) -> Any:
+def save_ballot(seed_meeting: SeedMeeting, choices: dict[str, Choice], **values: Any) -> Any:
     """Save a ballot whose votes are keyed by the seed's person keys."""
     version = values.pop("version", 0)
-    votes = tuple((made.attendee(key), choice) for key, choice in choices.items())
+    votes = tuple((seed_meeting.attendee(key), choice) for key, choice in choices.items())
     fact = BallotFacts(values.pop("id", 0), votes=votes, **{**SIDES, **values})
-    return call(made, deliberating.save_ballot, ballot=fact, version=version)
+    return call_for_paragraph(seed_meeting, deliberating.save_ballot, ballot=fact, version=version)
 
 
-def dissent(made: SeedMeeting, key: str, at: time = time(10), **values: Any) -> Any:
+def save_dissent(seed_meeting: SeedMeeting, key: str, at: time = time(10), **values: Any) -> Any:
     version = values.pop("version", 0)
-    fact = DissentFacts(values.pop("id", 0), made.attendee(key), at, **values)
-    return call(made, deliberating.save_dissent, dissent=fact, version=version)
+    fact = DissentFacts(values.pop("id", 0), seed_meeting.attendee(key), at, **values)
+    return call_for_paragraph(
+        seed_meeting, deliberating.save_dissent, dissent=fact, version=version
+    )
 
 
-def allow_qualified(made: SeedMeeting) -> None:
+def allow_qualified_majority(seed_meeting: SeedMeeting) -> None:
     """Let the charter name a decision that needs a qualified majority (rule F15)."""
     charter = Charter(qualified_majorities="Ändring av arbetsordningen: två tredjedelar")
-    organisation.change_settings(made.session, actor=made.actor, charter=charter)
+    organisation.change_settings(seed_meeting.session, actor=seed_meeting.actor, charter=charter)
 
 
-def seen(made: SeedMeeting, part: ActKind, at: int = 0) -> int:
+def get_content_version(seed_meeting: SeedMeeting, part: ActKind, index: int = 0) -> int:
     """Return the version of a stored motion, ballot or dissent, as a form would send it."""
-    return editing.content_version(getattr(happened(made), part)[at])
+    return editing.content_version(getattr(get_deliberation(seed_meeting), part)[index])
 
 
-def ballot_values(made: SeedMeeting, **values: Any) -> dict[str, Any]:
+def ballot_values(seed_meeting: SeedMeeting, **values: Any) -> dict[str, Any]:
     """Return column values for inserting a ballot without the service."""
     return {
-        "paragraph_id": made.paragraph(AT),
+        "paragraph_id": seed_meeting.paragraph(PARAGRAPH_NUMBER),
         "position": 1,
         "kind": BallotKind.QUESTION,
         "secret": False,

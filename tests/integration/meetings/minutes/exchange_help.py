@@ -19,7 +19,7 @@ from tests.support.database import TestDatabase
 Document = dict[str, Any]
 
 
-def emptied(app: Flask, session: Session, database: TestDatabase) -> Session:
+def reset_database(app: Flask, session: Session, database: TestDatabase) -> Session:
     """Empty the database, recreate only the bodies and members, and return a session."""
     bodies = [(body.name, body.kind) for body in organisation.list_bodies(session)]
     members = [(m.name, m.party_type, m.position) for m in organisation.list_members(session)]
@@ -38,14 +38,14 @@ def emptied(app: Flask, session: Session, database: TestDatabase) -> Session:
     return session
 
 
-def changed(content: bytes, change: Callable[[Document], None]) -> bytes:
+def modify_export(content: bytes, change: Callable[[Document], None]) -> bytes:
     """Return the export file with ``change`` applied to its JSON."""
     document = json.loads(content)
     change(document)
     return json.dumps(document).encode()
 
 
-def problems(session: Session, content: bytes) -> list[str]:
+def list_import_problems(session: Session, content: bytes) -> list[str]:
     """Try to import a file, roll back, and return the reasons it was refused."""
     try:
         exchange.import_meeting(session, actor=None, content=content)
@@ -84,18 +84,18 @@ BALLOT: dict[str, Any] = {
 }
 
 
-def happened(document: dict[str, Any]) -> dict[str, Any]:
+def get_first_deliberation(document: dict[str, Any]) -> dict[str, Any]:
     """Return the deliberation of the first §."""
-    found: dict[str, Any] = document["paragraphs"][0]["deliberation"]
-    return found
+    deliberation: dict[str, Any] = document["paragraphs"][0]["deliberation"]
+    return deliberation
 
 
-def first(document: dict[str, Any]) -> dict[str, Any]:
+def get_first_attendee(document: dict[str, Any]) -> dict[str, Any]:
     """Return a reference to the first person on the attendance list."""
     return {"person": document["attendance"][0]["person"]}
 
 
-def stranger(document: dict[str, Any]) -> str:
+def add_non_attendee(document: dict[str, Any]) -> str:
     """Add a person who is not on the attendance list and return their key."""
     document["people"].append(document["people"][0] | {"key": "okand", "email": "okand@x.example"})
     return "okand"

@@ -20,7 +20,7 @@ from app.meetings.minutes.domain.terms import (
     Ruling,
     SignerRole,
 )
-from tests.integration.meetings.minutes.happening_strategies import deliberations
+from tests.integration.meetings.minutes.deliberation_strategies import deliberations
 
 Draw = Any
 PEOPLE = 4
@@ -41,22 +41,24 @@ flags = st.booleans()
 entries = st.tuples(words, texts | st.integers(0, 9))
 
 
-def written(clock: time) -> str:
+def format_time(time_of_day: time) -> str:
     """Format a time as the export file does, with seconds only when non-zero."""
-    return clock.isoformat("auto" if clock.second or clock.microsecond else "minutes")
+    return time_of_day.isoformat(
+        "auto" if time_of_day.second or time_of_day.microsecond else "minutes"
+    )
 
 
-clocks = st.times().map(written)
+clocks = st.times().map(format_time)
 
 
-def members_of(kind: Any) -> Any:
+def enum_values(kind: Any) -> Any:
     """Return a strategy of an enum's values."""
     return st.sampled_from([str(value) for value in kind])
 
 
-def lists(strategy: Any, most: int = 3) -> Any:
+def short_lists(strategy: Any, max_size: int = 3) -> Any:
     """Return a strategy of short lists."""
-    return st.lists(strategy, max_size=most)
+    return st.lists(strategy, max_size=max_size)
 
 
 @st.composite
@@ -84,12 +86,12 @@ def document(draw: Draw) -> dict[str, Any]:
     return {"kind": draw(words), "title": draw(texts), "versions": versions}
 
 
-class Writer:
+class MeetingGenerator:
     """Draws the parts of one meeting and keeps the keys they may refer to."""
 
     def __init__(self, draw: Draw) -> None:
         self.draw = draw
-        self.state = MeetingState(draw(members_of(set(MeetingState) - {MeetingState.POSTED})))
+        self.state = MeetingState(draw(enum_values(set(MeetingState) - {MeetingState.POSTED})))
         self.numbers = sorted(set(draw(st.lists(words, min_size=1, max_size=3))))
         self.keys = [f"p{n}" for n in range(PEOPLE)]
         self.roster: list[str] = draw(st.permutations(self.keys))
@@ -97,27 +99,28 @@ class Writer:
         self.items = draw(st.integers(0, 4))
         self.case = st.none() | st.sampled_from(self.numbers)
         self.files = [
-            {"document": place, "version": one["number"]}
-            for place, made in enumerate(self.documents, start=1)
-            for one in made["versions"]
+            {"document": place, "version": file_version["number"]}
+            for place, drawn_document in enumerate(self.documents, start=1)
+            for file_version in drawn_document["versions"]
         ]
         self.file = st.sampled_from(self.files)
 
-    def _mapping(self, **parts: Any) -> Any:
+    def _draw_dict(self, **parts: Any) -> Any:
         return self.draw(st.fixed_dictionaries(parts))
 
     def people(self) -> list[dict[str, Any]]:
         """Draw people with distinct keys and e-mail addresses."""
         names = ("given_name", "family_name", "telephone", "title", "organisation")
         return [
-            self._mapping(**dict.fromkeys(names, words)) | {"key": key, "email": f"{key}@x.example"}
+            self._draw_dict(**dict.fromkeys(names, words))
+            | {"key": key, "email": f"{key}@x.example"}
             for key in self.keys
         ]
 
     def cases(self) -> list[dict[str, Any]]:
         """Draw the cases."""
         facts = {"heading": words, "counterpart": texts, "opened_on": days}
-        return [{"number": number} | self._mapping(**facts) for number in self.numbers]
+        return [{"number": number} | self._draw_dict(**facts) for number in self.numbers]
 
     def meeting(self) -> dict[str, Any]:
         """Draw the meeting; it ends after it starts."""
@@ -125,14 +128,14 @@ class Writer:
         soonest = datetime.combine(date(1900, 1, 1), start) + timedelta(microseconds=1)
         end = self.draw(st.times(min_value=soonest.time()))
         people = self.draw(st.lists(st.sampled_from(self.keys), unique=True))
-        part = members_of(InviteePart)
+        part = enum_values(InviteePart)
         return {
             "body": "Styrelsen",
-            "starts_at": written(start),
-            "ends_at": written(end),
+            "starts_at": format_time(start),
+            "ends_at": format_time(end),
             "state": str(self.state),
             "invitees": [{"person": key, "part": self.draw(part)} for key in people],
-        } | self._mapping(
+        } | self._draw_dict(
             held_on=days,
             place=texts,
             details=texts,
@@ -148,8 +151,8 @@ class Writer:
     def agenda(self) -> list[dict[str, Any]]:
         """Draw the agenda."""
         facts = {
-            "kind": members_of(ItemKind),
-            "standing": members_of(StandingPart),
+            "kind": enum_values(ItemKind),
+            "standing": enum_values(StandingPart),
             "heading": words,
             "background": texts,
             "presenter": texts,
@@ -161,38 +164,38 @@ class Writer:
             "election_of": texts,
             "election_count": st.none() | st.integers(1, 9),
             "election_term": texts,
-            "clauses": lists(texts),
+            "clauses": short_lists(texts),
         }
-        return [self._mapping(**facts) for _ in range(self.items)]
+        return [self._draw_dict(**facts) for _ in range(self.items)]
 
     def annexes(self) -> list[dict[str, Any]]:
         """Draw one annex per file, so that every file is referenced."""
         place = st.none() | st.integers(1, self.items) if self.items else st.none()
         return [
-            {"number": number, "file": file} | self._mapping(title=texts, item=place)
+            {"number": number, "file": file} | self._draw_dict(title=texts, item=place)
             for number, file in enumerate(self.files, start=1)
         ]
 
     def summonses(self) -> list[dict[str, Any]]:
         """Draw the sent summonses with their recipients."""
         people = st.lists(st.sampled_from(self.keys), unique=True)
-        made = []
+        drawn_summonses = []
         for number in range(1, self.draw(st.integers(1, 3))):
             kind = self.draw(st.sampled_from(["first", "revised", "cancellation"]))
             recipients = [
-                {"person": key} | self._mapping(name=texts, email=texts)
+                {"person": key} | self._draw_dict(name=texts, email=texts)
                 for key in self.draw(people)
             ]
-            made.append(
+            drawn_summonses.append(
                 {
                     "version": number,
                     "kind": kind,
                     "file": None if kind == "cancellation" else self.draw(self.file),
                     "recipients": recipients,
                 }
-                | self._mapping(sent_at=moments, sent_by=texts, late=flags)
+                | self._draw_dict(sent_at=moments, sent_by=texts, late=flags)
             )
-        return made
+        return drawn_summonses
 
     def minutes(self, paragraphs: int) -> dict[str, Any]:
         """Draw the minutes as a whole, with the breaks in their order."""
@@ -206,7 +209,7 @@ class Writer:
             }
             for hour in starts
         ]
-        return self._mapping(  # type: ignore[no-any-return]
+        return self._draw_dict(  # type: ignore[no-any-return]
             opened_at=clock,
             closed_at=clock,
             place=texts,
@@ -221,8 +224,8 @@ class Writer:
     def paragraphs(self) -> list[dict[str, Any]]:
         """Draw §§; all are numbered once the minutes have been frozen."""
         facts = {
-            "kind": members_of(ItemKind),
-            "standing": members_of(StandingPart),
+            "kind": enum_values(ItemKind),
+            "standing": enum_values(StandingPart),
             "heading": words,
             "case": self.case,
             "background": texts,
@@ -233,7 +236,7 @@ class Writer:
             "behind_closed_doors": flags,
             "at_once": flags,
             "deliberation": deliberations(self.roster),
-            "clauses": lists(texts),
+            "clauses": short_lists(texts),
         }
         places: list[int | None] = [*range(1, self.items + 1), None, None]
         chosen = self.draw(st.permutations(places))[: self.draw(st.integers(1, len(places)))]
@@ -242,7 +245,7 @@ class Writer:
         return [
             {"item": place, "number": number if numbered else None}
             | self._outcome()
-            | self._mapping(**facts)
+            | self._draw_dict(**facts)
             for number, place in enumerate(chosen, start=first)
         ]
 
@@ -256,8 +259,10 @@ class Writer:
         return [self._attendee(key, paragraphs) for key in self.roster]
 
     def _attendee(self, key: str, paragraphs: int) -> dict[str, Any]:
-        capacity = self.draw(members_of(Capacity))
-        others = st.none() | st.sampled_from([one for one in self.keys if one != key])
+        capacity = self.draw(enum_values(Capacity))
+        others = st.none() | st.sampled_from(
+            [other_key for other_key in self.keys if other_key != key]
+        )
         duty = self.draw(st.sampled_from(["chairs", "attests", ""]))
         return {
             "person": key,
@@ -268,12 +273,12 @@ class Writer:
             "changes": [
                 self._change(others, paragraphs) for _ in range(self.draw(st.integers(0, 2)))
             ],
-        } | self._mapping(
+        } | self._draw_dict(
             title=texts,
             organisation=texts,
             member_organisation=st.none() | st.sampled_from(MEMBERS),
             present=flags,
-            mode=members_of(Mode),
+            mode=enum_values(Mode),
             mode_reason=texts,
             takes_minutes=flags,
         )
@@ -283,11 +288,11 @@ class Writer:
         kind = self.draw(st.sampled_from(ChangeKind))
         recusal = kind is ChangeKind.RECUSED
         return {"from": start, "to": self.draw(st.none() | st.integers(start, paragraphs))} | (
-            self._mapping(
+            self._draw_dict(
                 kind=st.just(str(kind)),
-                ground_kind=st.none() | members_of(RecusalGround) if recusal else st.none(),
+                ground_kind=st.none() | enum_values(RecusalGround) if recusal else st.none(),
                 raised_by=others if recusal else st.none(),
-                ruling=members_of(Ruling) if recusal else st.none(),
+                ruling=enum_values(Ruling) if recusal else st.none(),
                 partly=flags,
                 clock=st.none() | clocks,
                 replaces=others,
@@ -314,51 +319,51 @@ class Writer:
             "voided_at": self.draw(moments) if voided else None,
             "void_reason": self.draw(words) if voided else "",
             "signers": [
-                {"person": key} | self._mapping(role=members_of(SignerRole), name=texts)
+                {"person": key} | self._draw_dict(role=enum_values(SignerRole), name=texts)
                 for key in signers
             ],
             "attestations": [self._attestation(key) for key in attesting],
             "extracts": [
                 {"file": self.draw(self.file)}
-                | self._mapping(paragraphs=texts, made_at=moments, made_by=texts)
+                | self._draw_dict(paragraphs=texts, made_at=moments, made_by=texts)
                 for _ in range(self.draw(st.integers(0, 2)))
             ],
-        } | self._mapping(frozen_at=moments, frozen_by=texts)
+        } | self._draw_dict(frozen_at=moments, frozen_by=texts)
 
     def _attestation(self, key: str) -> dict[str, Any]:
-        method = self.draw(members_of(AttestationMethod))
+        method = self.draw(enum_values(AttestationMethod))
         return {
             "person": key,
             "method": method,
             "scan": self.draw(self.file) if method == "on_paper" else None,
             "evidence": self.draw(self.file) if method in {"remote", "uploaded"} else None,
             "assurance": {"on_paper": "", "in_tool": "password_totp"}.get(method, "certificate"),
-        } | self._mapping(attested_on=days, registered_at=moments, registered_by=texts)
+        } | self._draw_dict(attested_on=days, registered_at=moments, registered_by=texts)
 
 
 @st.composite
 def meetings(draw: Draw) -> dict[str, Any]:
     """Draw a whole meeting in any state, as exported (apart from keys and order)."""
-    writer = Writer(draw)
-    held = writer.state not in {
+    generator = MeetingGenerator(draw)
+    is_held = generator.state not in {
         MeetingState.PLANNED,
         MeetingState.DRAFTING,
         MeetingState.SUMMONED,
         MeetingState.CANCELLED,
     }
-    paragraphs = writer.paragraphs() if held else []
+    paragraphs = generator.paragraphs() if is_held else []
     return {
         "format": "klubba-meeting",
         "version": 1,
-        "people": writer.people(),
-        "cases": writer.cases(),
-        "documents": writer.documents,
-        "meeting": writer.meeting(),
-        "agenda": writer.agenda(),
-        "annexes": writer.annexes(),
-        "summonses": writer.summonses(),
-        "minutes": writer.minutes(len(paragraphs)) if held else None,
-        "attendance": writer.attendance(len(paragraphs)) if held else [],
+        "people": generator.people(),
+        "cases": generator.cases(),
+        "documents": generator.documents,
+        "meeting": generator.meeting(),
+        "agenda": generator.agenda(),
+        "annexes": generator.annexes(),
+        "summonses": generator.summonses(),
+        "minutes": generator.minutes(len(paragraphs)) if is_held else None,
+        "attendance": generator.attendance(len(paragraphs)) if is_held else [],
         "paragraphs": paragraphs,
-        "versions": writer.versions() if held else [],
+        "versions": generator.versions() if is_held else [],
     }

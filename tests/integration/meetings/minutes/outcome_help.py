@@ -9,7 +9,7 @@ from app.meetings.minutes.services import changes
 from tests.factories import cycle
 
 
-class Held:
+class HeldMeeting:
     """A meeting with draft minutes, and helpers that act on it as the office."""
 
     def __init__(self, session, world, meeting: Meeting) -> None:
@@ -18,15 +18,15 @@ class Held:
 
     @property
     def facts(self):
-        return cycle.facts(self.session, self.meeting)
+        return cycle.load_minutes_facts(self.session, self.meeting)
 
     def about(self, heading: str):
         return next(p for p in self.facts.paragraphs if p.heading.startswith(heading))
 
     def row(self, heading: str = "Förlängning") -> Paragraph:
-        found = self.session.get(Paragraph, self.about(heading).id)
-        assert found is not None
-        return found
+        paragraph = self.session.get(Paragraph, self.about(heading).id)
+        assert paragraph is not None
+        return paragraph
 
     def do(self, act, heading: str = "Förlängning", **values):
         return act(
@@ -38,13 +38,13 @@ class Held:
         )
 
     def without_quorum(self) -> None:
-        for one in self.facts.attendees:
-            if one.seated and not one.chairs:
+        for attendee in self.facts.attendees:
+            if attendee.seated and not attendee.chairs:
                 changes.add_change(
                     self.session,
                     actor=self.actor,
                     meeting=self.meeting,
-                    attendance_id=one.id,
+                    attendance_id=attendee.id,
                     kind=ChangeKind.ABSENT,
                     from_paragraph_id=self.facts.at(1).id,
                     to_paragraph_id=None,

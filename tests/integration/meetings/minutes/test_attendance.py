@@ -25,19 +25,21 @@ from tests.factories.minutes import (
 
 
 def test_opening_makes_the_roster_from_the_seats_of_the_day_f11(db_session: Session) -> None:
-    made = seed_minutes_summoned(db_session)
-    gone = made.cast.people["karin"]
-    for seat in db_session.query(Seat).filter_by(person_id=gone.id, valid_to=date(2019, 3, 31)):
+    seed_meeting = seed_minutes_summoned(db_session)
+    former_member = seed_meeting.cast.people["karin"]
+    for seat in db_session.query(Seat).filter_by(
+        person_id=former_member.id, valid_to=date(2019, 3, 31)
+    ):
         seat.valid_to = date(2016, 11, 17)
     db_session.flush()
-    session.open_meeting(db_session, actor=made.actor, meeting=made.meeting)
-    people = {p.name: p for p in made.facts.attendees}
+    session.open_meeting(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting)
+    people = {p.name: p for p in seed_meeting.facts.attendees}
     assert "Karin Wallmark" not in people
     assert people["Ingrid Sandahl"].present
     assert people["Ingrid Sandahl"].chairs
     assert not people["Rolf Hedqvist"].present
     assert people["Helena Rosvall"].takes_minutes
-    assert made.meeting.state is MeetingState.IN_SESSION
+    assert seed_meeting.meeting.state is MeetingState.IN_SESSION
 
 
 def test_opening_twice_is_refused_and_changes_nothing(opened: SeedMeeting) -> None:
@@ -70,7 +72,7 @@ def test_two_substitutes_cannot_have_the_same_seat(opened: SeedMeeting) -> None:
         attendance.set_attendance(
             opened.session, actor=opened.actor, meeting=opened.meeting, marks=marks
         )
-    absent = [RosterMark(one.attendance_id, present=False, replaces_id=anneli) for one in marks]
+    absent = [RosterMark(mark.attendance_id, present=False, replaces_id=anneli) for mark in marks]
     attendance.set_attendance(
         opened.session, actor=opened.actor, meeting=opened.meeting, marks=absent
     )
@@ -108,35 +110,37 @@ def test_a_substitute_who_serves_says_for_whom_or_in_a_vacant_seat(opened: SeedM
     add_change(opened, "rolf", ChangeKind.SERVING, 57, vacant=True)
 
 
-def test_an_exception_can_be_removed_and_removing_it_twice_is_no_error(
+def test_removing_an_attendance_change_is_idempotent(
     opened: SeedMeeting,
 ) -> None:
     add_change(opened, "karin", ChangeKind.LEFT, 60, at=time(10, 5))
-    found = opened.facts.attendee(opened.attendee("karin"))
-    assert found is not None
-    assert found.changes[0].clock == time(10, 5)
+    attendee = opened.facts.attendee(opened.attendee("karin"))
+    assert attendee is not None
+    assert attendee.changes[0].clock == time(10, 5)
     for _ in range(2):
         changes.remove_change(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
-            attendance_id=found.id,
-            change_id=found.changes[0].id,
+            attendance_id=attendee.id,
+            change_id=attendee.changes[0].id,
         )
     opened.session.flush()
-    assert not opened.facts.attendee(found.id).changes  # type: ignore[union-attr]
+    assert not opened.facts.attendee(attendee.id).changes  # type: ignore[union-attr]
 
 
-def guest(made: SeedMeeting, **values: Any) -> Any:
+def add_guest(seed_meeting: SeedMeeting, **values: Any) -> Any:
     """Add a guest to the attendance list."""
-    given = {"capacity": Capacity.GUEST, "family_name": "Ytterström", **values}
-    return attendance.add_person(made.session, actor=made.actor, meeting=made.meeting, **given)
+    fields = {"capacity": Capacity.GUEST, "family_name": "Ytterström", **values}
+    return attendance.add_person(
+        seed_meeting.session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, **fields
+    )
 
 
 def test_a_guest_may_be_new_to_the_register_and_there_for_one_paragraph(
     opened: SeedMeeting,
 ) -> None:
-    row = guest(
+    row = add_guest(
         opened,
         given_name="Moa",
         title="forskare",
@@ -156,13 +160,13 @@ def test_a_guest_may_be_new_to_the_register_and_there_for_one_paragraph(
 
 def test_nobody_is_on_the_roster_twice(opened: SeedMeeting) -> None:
     with pytest.raises(DomainError, match=r"attendance\.already_there"):
-        guest(opened, person_id=opened.cast.people["karin"].id)
+        add_guest(opened, person_id=opened.cast.people["karin"].id)
 
 
 def test_a_seat_in_the_board_cannot_be_given_on_the_roster_f11(opened: SeedMeeting) -> None:
     with pytest.raises(DomainError, match=r"attendance\.only_outsiders"):
-        guest(opened, capacity=Capacity.REGULAR)
-    row = guest(opened)
+        add_guest(opened, capacity=Capacity.REGULAR)
+    row = add_guest(opened)
     with pytest.raises(DomainError, match=r"attendance\.only_outsiders"):
         attendance.edit_person(
             opened.session,
@@ -177,11 +181,11 @@ def test_a_seat_in_the_board_cannot_be_given_on_the_roster_f11(opened: SeedMeeti
 
 def test_a_new_guest_needs_a_name(opened: SeedMeeting) -> None:
     with pytest.raises(DomainError, match=r"attendance\.name_missing"):
-        guest(opened, family_name=" ")
+        add_guest(opened, family_name=" ")
 
 
 def test_what_is_printed_after_a_guests_name_can_be_changed(opened: SeedMeeting) -> None:
-    row = guest(opened)
+    row = add_guest(opened)
     for _ in range(2):
         attendance.edit_person(
             opened.session,
@@ -200,7 +204,7 @@ def test_what_is_printed_after_a_guests_name_can_be_changed(opened: SeedMeeting)
 
 
 def test_a_guest_can_be_taken_off_but_not_the_secretary_or_a_regular(opened: SeedMeeting) -> None:
-    row = guest(opened, from_paragraph_id=opened.paragraph(63))
+    row = add_guest(opened, from_paragraph_id=opened.paragraph(63))
 
     def remove(attendance_id: int) -> None:
         attendance.remove_person(
@@ -217,21 +221,23 @@ def test_a_guest_can_be_taken_off_but_not_the_secretary_or_a_regular(opened: See
     assert "Ytterström" not in str([p.name for p in opened.facts.attendees])
 
 
-def duties(made: SeedMeeting, **values: Any) -> None:
+def assign_duties(seed_meeting: SeedMeeting, **values: Any) -> None:
     """Assign the duties; by default Ingrid chairs and Helena takes the minutes."""
-    given = {
-        "chair_id": made.attendee("ingrid"),
-        "secretary_id": made.attendee("helena"),
-        "attester_ids": [made.attendee("karin")],
+    fields = {
+        "chair_id": seed_meeting.attendee("ingrid"),
+        "secretary_id": seed_meeting.attendee("helena"),
+        "attester_ids": [seed_meeting.attendee("karin")],
         **values,
     }
-    session.set_duties(made.session, actor=made.actor, meeting=made.meeting, **given)
+    session.set_duties(
+        seed_meeting.session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, **fields
+    )
 
 
 def test_the_elected_attester_is_written_into_the_paragraph_until_it_is_touched(
     opened: SeedMeeting,
 ) -> None:
-    duties(opened, attestation_on=date(2016, 11, 28), attestation_place="kansliet")
+    assign_duties(opened, attestation_on=date(2016, 11, 28), attestation_place="kansliet")
     assert opened.facts.at(4).clauses == (
         "utse Karin Wallmark att tillsammans med ordföranden justera protokollet",
     )
@@ -249,15 +255,15 @@ def test_the_elected_attester_is_written_into_the_paragraph_until_it_is_touched(
         )
 
     write(background=f"Karin står på tur. {opened.facts.at(4).background}")
-    duties(opened, attestation_on=date(2016, 11, 29), attestation_place="kansliet")
+    assign_duties(opened, attestation_on=date(2016, 11, 29), attestation_place="kansliet")
     assert opened.facts.at(4).background == (
         "Karin står på tur. Justeringen äger rum den 29 november 2016, kansliet."
     )
-    duties(opened, attestation_on=None)
-    duties(opened, attestation_on=date(2016, 11, 30))
+    assign_duties(opened, attestation_on=None)
+    assign_duties(opened, attestation_on=date(2016, 11, 30))
     assert opened.facts.at(4).background.strip() == "Karin står på tur."
     write(clauses=["välja Karin"])
-    duties(opened, attester_ids=[opened.attendee("goran")])
+    assign_duties(opened, attester_ids=[opened.attendee("goran")])
     assert opened.facts.at(4).clauses == ("välja Karin",)
 
 
@@ -274,53 +280,55 @@ def test_the_elected_attester_is_written_into_the_paragraph_until_it_is_touched(
 def test_nobody_signs_twice_and_only_the_board_signs_att(
     opened: SeedMeeting, values: dict[str, Any], code: str
 ) -> None:
-    given: dict[str, Any] = {}
+    duty_ids: dict[str, Any] = {}
     if "attesters" in values:
-        given["attester_ids"] = [opened.attendee(key) for key in values["attesters"]]
+        duty_ids["attester_ids"] = [opened.attendee(key) for key in values["attesters"]]
     for name in ("chair", "secretary"):
         if name in values:
-            given[f"{name}_id"] = opened.attendee(values[name])
+            duty_ids[f"{name}_id"] = opened.attendee(values[name])
     with pytest.raises(DomainError) as refused:
-        duties(opened, **given)
+        assign_duties(opened, **duty_ids)
     assert refused.value.code == code
 
 
 def test_an_attester_who_comes_later_may_be_elected(opened: SeedMeeting) -> None:
     mark_present(opened, "karin", present=False)
     add_change(opened, "karin", ChangeKind.ARRIVED, 59)
-    duties(opened)
+    assign_duties(opened)
     assert [p.name for p in opened.facts.attesters] == ["Karin Wallmark"]
 
 
 def test_times_and_place_can_be_corrected(opened: SeedMeeting) -> None:
-    def times(**values: Any) -> None:
-        given = {"opened_at": time(9, 5), "closed_at": None, "place": "Björnen", **values}
-        session.set_times(opened.session, actor=opened.actor, meeting=opened.meeting, **given)
+    def set_times(**values: Any) -> None:
+        fields = {"opened_at": time(9, 5), "closed_at": None, "place": "Björnen", **values}
+        session.set_times(opened.session, actor=opened.actor, meeting=opened.meeting, **fields)
 
-    times()
-    times()
+    set_times()
+    set_times()
     assert (opened.facts.opened_at, opened.facts.closed_at) == (time(9, 5), None)
     assert opened.facts.place == "Björnen"
     session.close_meeting(
         opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(13)
     )
-    times(closed_at=time(14))
+    set_times(closed_at=time(14))
     assert opened.facts.closed_at == time(14)
     last = opened.facts.paragraphs[-1]
     assert f"{last.background}{last.notes}".count("avslutar sammanträdet kl. ") == 1
     assert "avslutar sammanträdet kl. 14.00." in f"{last.background}{last.notes}"
     with pytest.raises(DomainError, match=r"minutes\.closed_before_opened"):
-        times(closed_at=time(9))
+        set_times(closed_at=time(9))
 
 
 def test_nothing_can_be_marked_before_the_opening(db_session: Session) -> None:
-    made = seed_minutes_summoned(db_session)
+    seed_meeting = seed_minutes_summoned(db_session)
     with pytest.raises(DomainError, match=r"minutes\.not_open"):
-        attendance.set_attendance(db_session, actor=made.actor, meeting=made.meeting, marks=[])
+        attendance.set_attendance(
+            db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, marks=[]
+        )
 
 
-def test_rule_k12_whoever_raised_a_recusal_stays_on_the_roster(opened: SeedMeeting) -> None:
-    row = guest(opened)
+def test_rule_k12_guest_who_raised_a_recusal_cannot_be_removed(opened: SeedMeeting) -> None:
+    row = add_guest(opened)
     changes.recuse(
         opened.session,
         actor=opened.actor,
@@ -344,16 +352,16 @@ def test_rule_sub_a_substitute_who_serves_elsewhere_or_for_one_who_keeps_the_sea
     mark_present(opened, "anneli", present=False)
     add_change(opened, "ulla", ChangeKind.SERVING, 65, replaces_id=opened.attendee("anneli"))
 
-    def recuse(who: str, substitute: str, **values: Any) -> None:
-        given = {"to_paragraph_id": opened.paragraph(66), **values}
+    def recuse(recused_key: str, substitute: str, **values: Any) -> None:
+        fields = {"to_paragraph_id": opened.paragraph(66), **values}
         changes.recuse(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
-            attendance_id=opened.attendee(who),
+            attendance_id=opened.attendee(recused_key),
             from_paragraph_id=opened.paragraph(64),
             substitute_id=opened.attendee(substitute),
-            **given,
+            **fields,
         )
 
     with pytest.raises(DomainError, match=r"attendance\.substitute_busy") as refused:
@@ -369,7 +377,7 @@ def test_rule_sub_a_substitute_who_serves_elsewhere_or_for_one_who_keeps_the_sea
     assert opened.facts.table.quorum(14).serving == 5
 
 
-def test_rule_sub_who_serves_in_a_vacant_seat_is_replaced_there_when_recused(
+def test_rule_sub_recused_substitute_in_a_vacant_seat_can_be_replaced(
     opened: SeedMeeting,
 ) -> None:
     organisation.change_settings(

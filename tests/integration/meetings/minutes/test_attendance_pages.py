@@ -20,7 +20,7 @@ from tests.factories.minutes import (
 from tests.support.html_client import HtmlClient
 
 PAGE = "/sammantraden/2016-11-18/narvaro"
-STATEMENTS = 17
+STATEMENT_BUDGET = 17
 
 
 def test_the_office_opens_the_meeting_with_a_time(
@@ -37,7 +37,7 @@ def test_the_office_opens_the_meeting_with_a_time(
 
 
 @pytest.mark.parametrize(("day", "warned"), [("2016-11-17", True), ("2016-11-18", False)])
-def test_who_opens_a_meeting_before_its_day_is_told(
+def test_opening_a_meeting_before_its_day_shows_a_warning(
     client: HtmlClient, sign_in: Any, db_session: Session, clock: Any, day: str, warned: bool
 ) -> None:
     seed_minutes_summoned(db_session)
@@ -58,8 +58,10 @@ def test_an_older_roster_page_does_not_undo_a_newer_save(
     assert opened.facts == saved
     first = next(name for name in form if name.endswith("-present") and name != "people-0-present")
     client.post(PAGE, data={name: value for name, value in form.items() if name != first})
-    away = [sum(not one.present for one in facts.attendees) for facts in (saved, opened.facts)]
-    assert away[1] == away[0] + 1
+    absent_counts = [
+        sum(not attendee.present for attendee in facts.attendees) for facts in (saved, opened.facts)
+    ]
+    assert absent_counts[1] == absent_counts[0] + 1
 
 
 def test_a_roster_page_that_lacks_a_guest_comes_back_with_the_guest(
@@ -76,7 +78,7 @@ def test_a_roster_page_that_lacks_a_guest_comes_back_with_the_guest(
     assert client.post(PAGE, data=page.form("")).status_code == 303
 
 
-def test_the_roster_page_saves_what_its_own_form_says(
+def test_roster_form_saves_presence_and_substitution(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
     sign_in(client, opened.user("helena"))
@@ -114,24 +116,24 @@ def test_the_roster_page_costs_a_fixed_number_of_statements(
 ) -> None:
     sign_in(client, opened.user("helena"))
     client.get(PAGE)
-    with counting() as seen:
+    with counting() as statements:
         client.get(PAGE)
-    assert len(seen) <= STATEMENTS, "\n".join(seen)
+    assert len(statements) <= STATEMENT_BUDGET, "\n".join(statements)
 
 
-def test_an_exception_is_added_and_removed_on_a_persons_own_page(
+def test_attendance_change_is_added_and_removed_on_the_persons_page(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
     sign_in(client, opened.user("helena"))
-    address = f"{PAGE}/{opened.attendee('osten')}"
-    assert client.get(address).heading == "Närvaroändringar för Östen Forsmark"
-    assert client.post(address, data={}).status_code == 422
-    data = {"kind": "arrived", "from_paragraph": opened.paragraph(61), "at": "10.15"}
-    page = client.post(address, data=data, follow_redirects=True)
+    url = f"{PAGE}/{opened.attendee('osten')}"
+    assert client.get(url).heading == "Närvaroändringar för Östen Forsmark"
+    assert client.post(url, data={}).status_code == 422
+    fields = {"kind": "arrived", "from_paragraph": opened.paragraph(61), "at": "10.15"}
+    page = client.post(url, data=fields, follow_redirects=True)
     assert "Kom före § 61 kl. 10.15" in page.words
     person = opened.facts.attendee(opened.attendee("osten"))
     assert person is not None
-    page = client.post(f"{address}/{person.changes[0].id}/ta-bort", follow_redirects=True)
+    page = client.post(f"{url}/{person.changes[0].id}/ta-bort", follow_redirects=True)
     assert "Inga närvaroändringar" in page.words
 
 
@@ -237,7 +239,7 @@ def test_the_meeting_is_closed_with_a_time_after_the_opening(
 @pytest.mark.parametrize(
     "role", [Role.REGULAR, Role.SUBSTITUTE, Role.AUDITOR, Role.MEMBER, Role.APPLICANT]
 )
-def test_a_draft_is_not_there_for_those_who_only_read_o5(
+def test_draft_is_hidden_from_read_only_roles_o5(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting, role: Role
 ) -> None:
     sign_in(client, role)
@@ -263,7 +265,7 @@ def test_a_meeting_without_minutes_has_no_roster(
     assert client.get("/sammantraden/2016-11-18/protokoll/skriv").status_code == 303
 
 
-def test_the_meetings_page_leads_to_attendance_and_writing_for_those_who_write(
+def test_meeting_page_links_to_attendance_and_editor_only_for_editors(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
     sign_in(client, opened.user("helena"))

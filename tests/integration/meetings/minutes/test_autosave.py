@@ -17,14 +17,19 @@ from app.meetings.minutes.models import Paragraph
 from app.site.search import services as search
 from app.site.search.models import SearchWord
 from app.site.search.queries import list_stale
-from tests.integration.meetings.minutes.deliberating_help import AT, NO, ballot, motion
+from tests.integration.meetings.minutes.deliberating_help import (
+    NO,
+    PARAGRAPH_NUMBER,
+    save_ballot,
+    save_motion,
+)
 
 pytestmark = pytest.mark.both_databases
 PAGE = "/sammantraden/2016-11-18/protokoll/skriv"
 
 
 def autosave(office, opened, **values):
-    place = opened.facts.by_id(opened.paragraph(AT)).place
+    place = opened.facts.by_id(opened.paragraph(PARAGRAPH_NUMBER)).place
     data = {**office.get(f"{PAGE}?oppen={place}").form(f"{PAGE}/{place}"), **values}
     response = office.post(f"{PAGE}/{place}", data=data, headers={"Accept": "application/json"})
     assert response.status_code == 200
@@ -35,7 +40,7 @@ def count_hits(office, word):
     return len(office.get(f"/sok?q={word}").tree.findall(".//ol[@class='search-hits']/li"))
 
 
-def test_a_paragraph_that_is_read_alone_decides_as_in_the_whole_minutes(db_session, opened):
+def test_paragraph_loaded_alone_gives_the_same_decision_as_the_full_minutes(db_session, opened):
     def summarize(facts, paragraph):
         problems = [problem.code for problem in decision_problems(facts, paragraph)]
         written = (paragraph.clauses, paragraph.proposal, paragraph.proposed_ruling)
@@ -47,7 +52,7 @@ def test_a_paragraph_that_is_read_alone_decides_as_in_the_whole_minutes(db_sessi
             facts.charter,
         )
 
-    motion(opened, "goran")
+    save_motion(opened, "goran")
     whole, needing_whole = opened.facts, []
     for paragraph in whole.paragraphs:
         alone = queries.load_single_paragraph(
@@ -58,13 +63,13 @@ def test_a_paragraph_that_is_read_alone_decides_as_in_the_whole_minutes(db_sessi
         else:
             assert summarize(alone, alone.at(1)) == summarize(whole, paragraph)
 
-    assert needing_whole == [opened.paragraph(AT)]
+    assert needing_whole == [opened.paragraph(PARAGRAPH_NUMBER)]
 
 
 def test_autosave_keeps_the_decision_that_a_vote_gave(office, opened):
-    motion(opened, "goran")
-    ballot(opened, {"ingrid": NO, "karin": NO, "goran": NO})
-    before = opened.facts.by_id(opened.paragraph(AT))
+    save_motion(opened, "goran")
+    save_ballot(opened, {"ingrid": NO, "karin": NO, "goran": NO})
+    before = opened.facts.by_id(opened.paragraph(PARAGRAPH_NUMBER))
 
     answer = autosave(office, opened, notes="Frågan tas upp igen i vår.")
 
@@ -79,7 +84,9 @@ def test_a_search_finds_what_was_just_autosaved_and_not_what_it_replaced(
     db_session, office, opened
 ):
     autosave(office, opened, notes="Om fyrverkeriet.")
-    assert [subject_id for _, subject_id in list_stale(db_session)] == [opened.paragraph(AT)]
+    assert [subject_id for _, subject_id in list_stale(db_session)] == [
+        opened.paragraph(PARAGRAPH_NUMBER)
+    ]
     assert count_hits(office, "fyrverkeri") == 1
 
     autosave(office, opened, notes="Om ballongerna.")

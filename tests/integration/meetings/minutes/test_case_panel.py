@@ -21,47 +21,47 @@ def case_page(db_session, as_user, world):
     """``case_page(user)`` returns the page of the case that the meeting's fifth item is about."""
 
     def read(user=world.director):
-        return as_user(user).get(f"/diarium/{case_id(db_session)}")
+        return as_user(user).get(f"/diarium/{get_case_id(db_session)}")
 
     return read
 
 
-def case_id(session) -> int:
-    found = register.find_case(session, "2016/0002")
-    assert found is not None
-    return found.id
+def get_case_id(session) -> int:
+    case = register.find_case(session, "2016/0002")
+    assert case is not None
+    return case.id
 
 
-def links(page) -> dict[str, str]:
+def map_links_by_text(page) -> dict[str, str]:
     return {a.text: a.get("href") for a in page.tree.iter("a") if a.text}
 
 
 def test_a_case_on_an_agenda_leads_to_the_meeting(db_session, world, case_page):
-    cycle.summoned(db_session, world)
+    cycle.create_summoned_meeting(db_session, world)
 
     page = case_page()
 
     assert "Tas upp vid" in page.words
     assert "På dagordningen" in page.words
-    assert links(page)["Styrelsen fre 18 nov 2016"] == "/sammantraden/2016-11-18"
+    assert map_links_by_text(page)["Styrelsen fre 18 nov 2016"] == "/sammantraden/2016-11-18"
 
 
-def test_minutes_that_are_written_are_said_to_be_and_have_no_number(db_session, world, case_page):
-    cycle.drafted(db_session, world)
+def test_draft_minutes_are_labelled_and_have_no_paragraph_number(db_session, world, case_page):
+    cycle.create_closed_meeting(db_session, world)
 
     page = case_page()
 
     assert "Behandlat vid" in page.words
     assert "Protokollet skrivs" in page.words
-    assert links(page)["Styrelsen fre 18 nov 2016"] == "/sammantraden/2016-11-18"
+    assert map_links_by_text(page)["Styrelsen fre 18 nov 2016"] == "/sammantraden/2016-11-18"
 
 
 def test_a_decision_leads_to_its_paragraph_in_the_minutes(db_session, world, case_page, as_user):
-    cycle.attested(db_session, world)
+    cycle.create_attested_minutes(db_session, world)
 
     page = case_page()
 
-    href = links(page)["Styrelsen fre 18 nov 2016, § 5"]
+    href = map_links_by_text(page)["Styrelsen fre 18 nov 2016, § 5"]
     assert href == "/sammantraden/2016-11-18/protokoll#p5"
     assert "Justerat" in page.words
     minutes = as_user(world.director).get("/sammantraden/2016-11-18/protokoll")
@@ -71,20 +71,20 @@ def test_a_decision_leads_to_its_paragraph_in_the_minutes(db_session, world, cas
 def test_rule_o5_the_auditor_sees_no_draft_agenda_and_no_number_before_the_attestation(
     db_session, world, case_page
 ):
-    cycle.frozen(db_session, world)
-    later = draft_about_the_case(db_session, world)
+    cycle.create_frozen_minutes(db_session, world)
+    later = create_draft_meeting_about_case(db_session, world)
     page = case_page(world.auditor)
     office = case_page()
 
-    assert links(page)["Styrelsen fre 18 nov 2016"] == "/sammantraden/2016-11-18"
+    assert map_links_by_text(page)["Styrelsen fre 18 nov 2016"] == "/sammantraden/2016-11-18"
     assert "§ 5" not in page.words
     assert "2017" not in page.words
-    assert "Styrelsen fre 18 nov 2016, § 5" in links(office)
-    assert "Styrelsen fre 24 feb 2017" in links(office)
+    assert "Styrelsen fre 18 nov 2016, § 5" in map_links_by_text(office)
+    assert "Styrelsen fre 24 feb 2017" in map_links_by_text(office)
     assert later.state is MeetingState.DRAFTING
 
 
-def draft_about_the_case(session, world):
+def create_draft_meeting_about_case(session, world):
     actor = cycle.office(world)
     first = agenda_queries.get_meeting_on(session, HELD)
     meeting = agenda_services.create_meeting(
@@ -102,7 +102,7 @@ def draft_about_the_case(session, world):
         meeting=meeting,
         heading="Förlängningen igen",
         kind=ItemKind.DECISION,
-        case_id=case_id(session),
+        case_id=get_case_id(session),
     )
     session.flush()
     return meeting
@@ -111,12 +111,12 @@ def draft_about_the_case(session, world):
 def test_the_latest_meeting_is_first_and_many_cost_as_few_statements_as_one(
     db_session, world, as_user, counting
 ):
-    cycle.attested(db_session, world)
-    browser, address = as_user(world.director), f"/diarium/{case_id(db_session)}"
+    cycle.create_attested_minutes(db_session, world)
+    browser, address = as_user(world.director), f"/diarium/{get_case_id(db_session)}"
     browser.get(address)
     with counting() as few:
         browser.get(address)
-    draft_about_the_case(db_session, world)
+    create_draft_meeting_about_case(db_session, world)
     db_session.commit()
 
     with counting() as many:
@@ -127,16 +127,16 @@ def test_the_latest_meeting_is_first_and_many_cost_as_few_statements_as_one(
 
 
 def test_the_case_of_a_meeting_leads_to_it(db_session, world, as_user):
-    meeting = cycle.summoned(db_session, world)
+    meeting = cycle.create_summoned_meeting(db_session, world)
 
     page = as_user(world.director).get(f"/diarium/{meeting.case_id}")
 
     assert "Behandlat vid" not in page.words
     assert "Tas upp vid" not in page.words
-    assert links(page)["Styrelsen fre 18 nov 2016"] == "/sammantraden/2016-11-18"
+    assert map_links_by_text(page)["Styrelsen fre 18 nov 2016"] == "/sammantraden/2016-11-18"
 
 
-def test_a_case_that_no_meeting_has_met_says_nothing_of_meetings(db_session, world, as_user):
+def test_case_without_meetings_shows_no_meeting_panel(db_session, world, as_user):
     from app.association.register import services
 
     case = services.open_case(db_session, actor=None, heading="Ansökan från Älvby kommun")

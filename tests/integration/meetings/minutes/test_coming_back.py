@@ -19,60 +19,62 @@ from app.meetings.minutes.services import outcomes, writing
 NEXT = date(2017, 2, 24)
 
 
-def waiting(session):
+def list_waiting_matters(session):
     return session.scalars(select(WaitingMatter).order_by(WaitingMatter.id)).all()
 
 
-def test_only_the_tabled_point_of_a_matter_waits_for_a_meeting(held):
+def test_only_the_tabled_point_of_a_matter_waits_for_a_meeting(held_meeting):
     approved, tabled = "godkänna planen", "anta budgeten"
-    one = held.about("Förlängning")
+    paragraph = held_meeting.about("Förlängning")
     writing.save_paragraph(
-        held.session,
-        actor=held.actor,
-        meeting=held.meeting,
-        paragraph_id=one.id,
-        version=one.version,
-        heading=one.heading,
+        held_meeting.session,
+        actor=held_meeting.actor,
+        meeting=held_meeting.meeting,
+        paragraph_id=paragraph.id,
+        version=paragraph.version,
+        heading=paragraph.heading,
         clauses=[approved, tabled],
     )
-    _, key = held.about("Förlängning").draft.parts
-    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT, part=[key])
-    assert held.about("Förlängning").clauses[0] == approved
-    held.attested()
-    [matter] = waiting(held.session)
+    _, key = held_meeting.about("Förlängning").draft.parts
+    held_meeting.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT, part=[key])
+    assert held_meeting.about("Förlängning").clauses[0] == approved
+    held_meeting.attested()
+    [matter] = list_waiting_matters(held_meeting.session)
     assert (matter.clauses, matter.not_before) == ([tabled], NEXT)
 
 
-def test_a_tabled_election_comes_back_with_whom_how_many_how_long_and_its_papers(held):
-    item = held.session.get(AgendaItem, held.about("Förlängning").agenda_item_id)
-    whole = ItemDetails(15, "ersättare i styrelsen", 2, "för mandatperioden 2019–2022")
+def test_tabled_election_returns_with_its_details_and_annexes(held_meeting):
+    item = held_meeting.session.get(AgendaItem, held_meeting.about("Förlängning").agenda_item_id)
+    details = ItemDetails(15, "ersättare i styrelsen", 2, "för mandatperioden 2019–2022")
     for name in ItemDetails.__slots__:
-        setattr(item, name, getattr(whole, name))
-    stored = held.session.scalars(select(FileVersion.id).limit(1)).one()
-    held.session.add(
+        setattr(item, name, getattr(details, name))
+    file_version_id = held_meeting.session.scalars(select(FileVersion.id).limit(1)).one()
+    held_meeting.session.add(
         Annex(
-            meeting_id=held.meeting.id,
+            meeting_id=held_meeting.meeting.id,
             agenda_item_id=item.id,
             number=1,
             title="Valberedningens förslag",
-            file_version_id=stored,
+            file_version_id=file_version_id,
         )
     )
-    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT)
-    held.attested()
-    [matter] = waiting(held.session)
-    coming = agenda_services.create_meeting(
-        held.session,
-        actor=held.actor,
-        body_id=held.meeting.body_id,
+    held_meeting.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT)
+    held_meeting.attested()
+    [matter] = list_waiting_matters(held_meeting.session)
+    next_meeting = agenda_services.create_meeting(
+        held_meeting.session,
+        actor=held_meeting.actor,
+        body_id=held_meeting.meeting.body_id,
         held_on=NEXT,
         starts_at=time(9),
         ends_at=time(15),
         place="Norrsele",
     )
-    back = take_up_matter(held.session, actor=held.actor, meeting=coming, waiting_id=matter.id)
-    assert get_item_details(back) == whole
-    again = agenda.list_item_annexes(held.session, back)
-    assert [(one.title, one.file_version_id) for one in again] == [
-        ("Valberedningens förslag", stored)
+    new_item = take_up_matter(
+        held_meeting.session, actor=held_meeting.actor, meeting=next_meeting, waiting_id=matter.id
+    )
+    assert get_item_details(new_item) == details
+    new_annexes = agenda.list_item_annexes(held_meeting.session, new_item)
+    assert [(annex.title, annex.file_version_id) for annex in new_annexes] == [
+        ("Valberedningens förslag", file_version_id)
     ]

@@ -26,15 +26,15 @@ PAGE = "/sammantraden/2017-02-24-arbetsutskottet"
 @pytest.fixture
 def committee(db_session, world, clock):
     clock.stop("2017-02-01T12:00")
-    made = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
-    create_seat(db_session, world.chair.person, Role.CHAIR, body=made)
-    create_seat(db_session, world.director.person, Role.REGULAR, body=made)
+    body = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
+    create_seat(db_session, world.chair.person, Role.CHAIR, body=body)
+    create_seat(db_session, world.director.person, Role.REGULAR, body=body)
     charter = replace(
         organisation_queries.get_charter(db_session), decision_words="Styrelsen beslutar:"
     )
     organisation.change_settings(db_session, actor=make.director(world), charter=charter)
     db_session.commit()
-    return made
+    return body
 
 
 def test_the_form_asks_who_meets_only_when_there_is_a_choice(as_user, world):
@@ -62,17 +62,21 @@ def test_a_committee_meets_with_a_quorum_words_and_numbers_of_its_own(
     assert "Kallelse till arbetsutskottets sammanträde" in office.get(f"{PAGE}/kallelse").words
 
 
-def test_its_first_agenda_has_no_earlier_minutes(db_session, world, committee):
+def test_committees_first_agenda_has_no_previous_minutes_item(db_session, world, committee):
     first = make.create_meeting(db_session, world, body_id=committee.id)
     second = make.create_meeting(db_session, world, body_id=committee.id, held_on=date(2017, 3, 24))
 
-    said = [
-        [row.heading for row in agenda.load_agenda(db_session, one.id)] for one in (first, second)
+    headings_per_meeting = [
+        [row.heading for row in agenda.load_agenda(db_session, meeting.id)]
+        for meeting in (first, second)
     ]
-    assert ["Föregående protokoll" in headings for headings in said] == [False, True]
+    assert ["Föregående protokoll" in headings for headings in headings_per_meeting] == [
+        False,
+        True,
+    ]
 
 
-def test_only_its_own_members_read_about_it(as_user, db_session, world, committee):
+def test_only_committee_members_see_its_meetings(as_user, db_session, world, committee):
     make.create_meeting(db_session, world, body_id=committee.id)
     db_session.commit()
 
@@ -82,9 +86,11 @@ def test_only_its_own_members_read_about_it(as_user, db_session, world, committe
     assert other.get(PAGE).status_code == 403
 
 
-def test_its_decisions_wait_to_be_notified_to_the_board(db_session, world, committee, clock):
+def test_committee_minutes_are_queued_for_notification_to_the_board(
+    db_session, world, committee, clock
+):
     clock.stop(cycle.AFTERNOON)
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     meeting.body_id = committee.id
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
@@ -96,7 +102,7 @@ def test_its_decisions_wait_to_be_notified_to_the_board(db_session, world, commi
     assert waiting.reason is WaitingReason.NOTIFICATION
 
 
-def test_things_to_do_name_the_body_when_there_are_several(as_user, db_session, world, committee):
+def test_tasks_name_the_body_when_there_are_several(as_user, db_session, world, committee):
     make.create_meeting(db_session, world)
     db_session.commit()
     office = as_user(world.director)

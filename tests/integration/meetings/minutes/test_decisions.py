@@ -14,9 +14,9 @@ from tests.factories import cycle
 def test_the_list_holds_every_paragraph_of_the_year_with_its_decision(
     db_session, world, client, sign_in
 ):
-    cycle.attested(db_session, world, date(2016, 9, 8))
-    cycle.attested(db_session, world, date(2016, 11, 18))
-    cycle.attested(db_session, world, date(2015, 11, 18))
+    cycle.create_attested_minutes(db_session, world, date(2016, 9, 8))
+    cycle.create_attested_minutes(db_session, world, date(2016, 11, 18))
+    cycle.create_attested_minutes(db_session, world, date(2015, 11, 18))
     sign_in(client, world.director)
 
     page = client.get("/sammantraden/beslut/2016")
@@ -29,7 +29,7 @@ def test_the_list_holds_every_paragraph_of_the_year_with_its_decision(
 
 
 def test_the_newest_year_is_shown_first(db_session, world, client, sign_in):
-    cycle.attested(db_session, world, date(2015, 11, 18))
+    cycle.create_attested_minutes(db_session, world, date(2015, 11, 18))
     sign_in(client, world.director)
 
     assert client.get("/sammantraden/beslut").heading.endswith("2015")
@@ -38,9 +38,9 @@ def test_the_newest_year_is_shown_first(db_session, world, client, sign_in):
 def test_rule_o5_only_the_office_sees_what_is_not_attested_and_nobody_a_draft(
     db_session, world, new_client, sign_in
 ):
-    cycle.attested(db_session, world, date(2016, 9, 8))
-    cycle.frozen(db_session, world, date(2016, 10, 18))
-    cycle.drafted(db_session, world, date(2016, 11, 18))
+    cycle.create_attested_minutes(db_session, world, date(2016, 9, 8))
+    cycle.create_frozen_minutes(db_session, world, date(2016, 10, 18))
+    cycle.create_closed_meeting(db_session, world, date(2016, 11, 18))
     pages = {}
     for user in (world.director, world.board_users[3], world.auditor):
         browser = new_client()
@@ -56,26 +56,29 @@ def test_rule_o5_only_the_office_sees_what_is_not_attested_and_nobody_a_draft(
 
 
 def test_rule_o5_unlocked_minutes_leave_the_list(db_session, world):
-    meeting, _ = cycle.frozen(db_session, world)
+    meeting, _ = cycle.create_frozen_minutes(db_session, world)
     services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
     db_session.flush()
 
     assert frozen.list_decisions(db_session, year=2016, attested_only=False) == []
     # They keep their numbers, so no earlier meeting needs to be seen to first.
-    cycle.summoned(db_session, world, date(2016, 9, 8))
-    assert freezing.warn_of_earlier_meetings(db_session, cycle.facts(db_session, meeting)) == []
+    cycle.create_summoned_meeting(db_session, world, date(2016, 9, 8))
+    assert (
+        freezing.warn_of_earlier_meetings(db_session, cycle.load_minutes_facts(db_session, meeting))
+        == []
+    )
 
 
 def test_the_list_asks_as_many_statements_for_many_rows_as_for_few(
     db_session, world, client, sign_in, counting
 ):
-    cycle.attested(db_session, world, date(2016, 9, 8))
+    cycle.create_attested_minutes(db_session, world, date(2016, 9, 8))
     sign_in(client, world.director)
     client.get("/sammantraden/beslut/2016")
     with counting() as few:
         client.get("/sammantraden/beslut/2016")
     for day in (date(2016, 10, 18), date(2016, 11, 18)):
-        cycle.attested(db_session, world, day)
+        cycle.create_attested_minutes(db_session, world, day)
     db_session.commit()
 
     with counting() as many:

@@ -16,33 +16,33 @@ from tests.factories.minutes import (
 )
 from tests.support.html_client import HtmlClient, Page
 
-ONE = "/sammantraden/2016-11-18/protokoll/skriv/6"
+PARAGRAPH_URL = "/sammantraden/2016-11-18/protokoll/skriv/6"
 APPROVED = "proposal-rejection"
-STATEMENTS = 24
+STATEMENT_BUDGET = 24
 
 
-def happened(made: SeedMeeting, place: int = 6) -> Deliberation:
-    return made.facts.at(place).deliberation
+def get_deliberation(seed_meeting: SeedMeeting, place: int = 6) -> Deliberation:
+    return seed_meeting.facts.at(place).deliberation
 
 
-def send(browser: HtmlClient, path: str, **values: Any) -> Page:
+def submit_form(browser: HtmlClient, path: str, **values: Any) -> Page:
     """Fill in the form of a page and send it."""
-    form = browser.get(f"{ONE}/{path}").form()
-    return browser.post(f"{ONE}/{path}", data=form | values)
+    form = browser.get(f"{PARAGRAPH_URL}/{path}").form()
+    return browser.post(f"{PARAGRAPH_URL}/{path}", data=form | values)
 
 
-def test_the_page_of_a_paragraph_leads_to_everything_that_can_happen(office: HtmlClient) -> None:
-    page = office.get(ONE, follow_redirects=True)
+def test_paragraph_page_links_to_every_deliberation_form(office: HtmlClient) -> None:
+    page = office.get(PARAGRAPH_URL, follow_redirects=True)
     for path in ("yrkande", "proposition", "omrostning", "reservation", "yttrande", "deltar-inte"):
-        assert f'href="{ONE}/{path}"' in page.text
-        assert office.get(f"{ONE}/{path}").status_code == 200
+        assert f'href="{PARAGRAPH_URL}/{path}"' in page.text
+        assert office.get(f"{PARAGRAPH_URL}/{path}").status_code == 200
 
 
 def test_a_motion_is_written_shown_changed_moved_and_removed(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
     karin, goran = opened.attendee("karin"), opened.attendee("goran")
-    done = send(office, "yrkande", movers=[karin], kind="approval", do="more")
+    done = submit_form(office, "yrkande", movers=[karin], kind="approval", do="more")
     assert done.location.endswith("/6/yrkande")
     values = {
         "movers": [karin, goran],
@@ -50,260 +50,284 @@ def test_a_motion_is_written_shown_changed_moved_and_removed(
         "parts": [1],
         "text": "beloppet halveras",
     }
-    done = send(office, "yrkande", do="save", **values)
+    done = submit_form(office, "yrkande", do="save", **values)
     assert done.location.endswith("/skriv?oppen=6#hande")
-    page = office.get(ONE, follow_redirects=True)
+    page = office.get(PARAGRAPH_URL, follow_redirects=True)
     assert "Karin Wallmark yrkar bifall till förslaget." in page.words
     assert "Karin Wallmark och Göran Lidgren yrkar att beloppet halveras." in page.words
     assert "Det framgår inte att ordföranden ställde proposition på" in page.words
-    first, second = (motion.id for motion in happened(opened).motions)
-    office.post(f"{ONE}/yrkande/{second}/flytta", data={"do": "up"})
-    office.post(f"{ONE}/yrkande/{first}/flytta", data={"do": "up"})
-    office.post(f"{ONE}/yrkande/{first}/flytta", data={"do": "down"})
-    assert [motion.id for motion in happened(opened).motions] == [second, first]
-    send(office, f"yrkande/{second}", withdrawn="y")
+    first, second = (motion.id for motion in get_deliberation(opened).motions)
+    office.post(f"{PARAGRAPH_URL}/yrkande/{second}/flytta", data={"do": "up"})
+    office.post(f"{PARAGRAPH_URL}/yrkande/{first}/flytta", data={"do": "up"})
+    office.post(f"{PARAGRAPH_URL}/yrkande/{first}/flytta", data={"do": "down"})
+    assert [motion.id for motion in get_deliberation(opened).motions] == [second, first]
+    submit_form(office, f"yrkande/{second}", withdrawn="y")
     assert (
         "återtar sitt gemensamma yrkande om ändring: beloppet halveras."
-        in office.get(ONE, follow_redirects=True).words
+        in office.get(PARAGRAPH_URL, follow_redirects=True).words
     )
-    page = office.get(f"{ONE}/yrkande/{first}")
+    page = office.get(f"{PARAGRAPH_URL}/yrkande/{first}")
     assert "Ändra yrkandet" in page.words
-    gone = office.post(f"{ONE}/yrkande/{first}/ta-bort")
+    gone = office.post(f"{PARAGRAPH_URL}/yrkande/{first}/ta-bort")
     assert gone.location.endswith("#hande")
-    assert [motion.id for motion in happened(opened).motions] == [second]
-    assert office.get(f"{ONE}/yrkande/{first}").status_code == 404
-    assert "tog bort ett yrkande" in office.get(ONE, follow_redirects=True).words
+    assert [motion.id for motion in get_deliberation(opened).motions] == [second]
+    assert office.get(f"{PARAGRAPH_URL}/yrkande/{first}").status_code == 404
+    assert "tog bort ett yrkande" in office.get(PARAGRAPH_URL, follow_redirects=True).words
 
 
-def test_what_is_wrong_is_told_beside_the_field_and_what_was_typed_stays(
+def test_invalid_motion_shows_a_field_error_and_keeps_the_input(
     office: HtmlClient,
 ) -> None:
-    page = send(office, "yrkande", text="beloppet halveras")
+    page = submit_form(office, "yrkande", text="beloppet halveras")
     assert page.status_code == 422
     assert "Välj vad som yrkas." in page.words
     assert page.value("text") == "beloppet halveras"
-    page = send(office, "yrkande", kind="rejection")
+    page = submit_form(office, "yrkande", kind="rejection")
     assert "Välj vem eller vilka som yrkar." in page.words
 
 
-def test_two_who_write_the_same_motion_see_both_texts(
+def test_concurrent_motion_edits_show_both_texts(
     office: HtmlClient, new_client: Any, sign_in: Any, opened: SeedMeeting
 ) -> None:
     values = {"movers": [opened.attendee("karin")], "kind": "amendment", "parts": [1]}
-    send(office, "yrkande", text="beloppet halveras", **values)
-    path = f"{ONE}/yrkande/{happened(opened).motions[0].id}"
-    other = new_client()
-    sign_in(other, opened.user("ingrid"))
-    mine, theirs = office.get(path).form(), other.get(path).form()
-    assert other.post(path, data=theirs | {"text": "beloppet sänks"}).status_code == 303
-    page = office.post(path, data=mine | {"text": "beloppet tredubblas"})
+    submit_form(office, "yrkande", text="beloppet halveras", **values)
+    path = f"{PARAGRAPH_URL}/yrkande/{get_deliberation(opened).motions[0].id}"
+    chair = new_client()
+    sign_in(chair, opened.user("ingrid"))
+    office_form, chair_form = office.get(path).form(), chair.get(path).form()
+    assert chair.post(path, data=chair_form | {"text": "beloppet sänks"}).status_code == 303
+    page = office.post(path, data=office_form | {"text": "beloppet tredubblas"})
     assert page.status_code == 409
     assert "beloppet sänks" in page.text
     assert "beloppet tredubblas" in page.text
     settled = page.form()
     assert office.post(path, data=settled).status_code == 303
-    assert happened(opened).motions[0].text == "beloppet tredubblas"
+    assert get_deliberation(opened).motions[0].text == "beloppet tredubblas"
 
 
 def test_a_motion_that_somebody_removed_while_it_was_changed_is_not_lost(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
     values = {"movers": [opened.attendee("karin")], "kind": "amendment", "parts": [1]}
-    send(office, "yrkande", text="beloppet halveras", **values)
-    path = f"{ONE}/yrkande/{happened(opened).motions[0].id}"
+    submit_form(office, "yrkande", text="beloppet halveras", **values)
+    path = f"{PARAGRAPH_URL}/yrkande/{get_deliberation(opened).motions[0].id}"
     form = office.get(path).form()
     office.post(f"{path}/ta-bort")
     assert office.post(path, data=form | {"text": "beloppet sänks"}).status_code == 303
-    assert happened(opened).motions[0].text == "beloppet sänks"
+    assert get_deliberation(opened).motions[0].text == "beloppet sänks"
 
 
-def votes(made: SeedMeeting, **choices: str) -> dict[str, str]:
+def build_vote_fields(seed_meeting: SeedMeeting, **choices: str) -> dict[str, str]:
     """Return the vote form fields, indexed in the order of the serving members."""
-    keys = [service.person.id for service in _serving(made)]
-    return {f"votes-{keys.index(made.attendee(key))}-choice": word for key, word in choices.items()}
+    keys = [service.person.id for service in _list_serving(seed_meeting)]
+    return {
+        f"votes-{keys.index(seed_meeting.attendee(key))}-choice": word
+        for key, word in choices.items()
+    }
 
 
-def _serving(made: SeedMeeting) -> Any:
-    return made.facts.table.serving(6)
+def _list_serving(seed_meeting: SeedMeeting) -> Any:
+    return seed_meeting.facts.table.serving(6)
 
 
 def test_a_ballot_is_called_with_everybody_and_all_yes_works_without_script(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    form = office.get(f"{ONE}/omrostning").form()
+    form = office.get(f"{PARAGRAPH_URL}/omrostning").form()
     assert form["sides"] == APPROVED
-    page = office.post(f"{ONE}/omrostning", data=form | {"do": "all_yes", "no_means": "avslag"})
+    page = office.post(
+        f"{PARAGRAPH_URL}/omrostning", data=form | {"do": "all_yes", "no_means": "avslag"}
+    )
     assert page.value("no_means") == "avslag"
     assert "5 ja, 0 nej, 0 avstår, 0 utan röst" in page.words
-    filled = page.form() | votes(opened, goran="nej", karin="avstår") | {"do": "save"}
-    done = office.post(f"{ONE}/omrostning", data=filled)
+    filled = page.form() | build_vote_fields(opened, goran="nej", karin="avstår") | {"do": "save"}
+    done = office.post(f"{PARAGRAPH_URL}/omrostning", data=filled)
     assert done.location.endswith("/skriv?oppen=6#hande")
-    (ballot,) = happened(opened).ballots
+    (ballot,) = get_deliberation(opened).ballots
     assert dict(ballot.votes)[opened.attendee("karin")] is Choice.ABSTAINS
-    words = office.get(ONE, follow_redirects=True).words
+    words = office.get(PARAGRAPH_URL, follow_redirects=True).words
     assert "Resultat: 3 ja, 1 nej, 1 avstår. Styrelsen har därmed beslutat" in words
-    page = office.get(f"{ONE}/omrostning/{ballot.id}")
+    page = office.get(f"{PARAGRAPH_URL}/omrostning/{ballot.id}")
     assert "Ändra omröstningen" in page.words
-    assert page.form()[next(iter(votes(opened, goran="nej")))] == "nej"
+    assert page.form()[next(iter(build_vote_fields(opened, goran="nej")))] == "nej"
 
 
-def test_two_who_change_a_ballot_read_the_votes_by_name(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
-    send(office, "omrostning", **votes(opened, ingrid="ja"), do="save")
-    path = f"{ONE}/omrostning/{happened(opened).ballots[0].id}"
-    older = office.get(path).form() | {"do": "save"}
-    office.post(path, data=older | votes(opened, ingrid="ja", karin="ja"))
-    assert office.post(path, data=older | {"no_means": "återremiss"}).status_code == 409
-    ballot = happened(opened).ballots[0]
+def test_ballot_conflict_lists_the_votes_by_name(office: HtmlClient, opened: SeedMeeting) -> None:
+    submit_form(office, "omrostning", **build_vote_fields(opened, ingrid="ja"), do="save")
+    path = f"{PARAGRAPH_URL}/omrostning/{get_deliberation(opened).ballots[0].id}"
+    stale_form = office.get(path).form() | {"do": "save"}
+    office.post(path, data=stale_form | build_vote_fields(opened, ingrid="ja", karin="ja"))
+    assert office.post(path, data=stale_form | {"no_means": "återremiss"}).status_code == 409
+    ballot = get_deliberation(opened).ballots[0]
     assert (ballot.no_means, len(ballot.votes)) == ("", 2)
-    page = office.post(path, data=older | votes(opened, ingrid="ja", karin="nej"))
-    headings = [one.text for one in page.tree.findall(".//section/h2")]
+    page = office.post(path, data=stale_form | build_vote_fields(opened, ingrid="ja", karin="nej"))
+    headings = [heading.text for heading in page.tree.findall(".//section/h2")]
     assert headings == ["Omröstning"]
     assert "Karin Wallmark ja" in page.words
 
 
 def test_rule_f14_a_tie_asks_for_the_casting_vote(office: HtmlClient, opened: SeedMeeting) -> None:
-    form = office.get(f"{ONE}/omrostning").form()
-    marked = votes(opened, ingrid="ja", karin="ja", goran="nej", anneli="nej", osten="avstår")
-    done = office.post(f"{ONE}/omrostning", data=form | marked | {"do": "save"})
-    row = happened(opened).ballots[0]
+    form = office.get(f"{PARAGRAPH_URL}/omrostning").form()
+    marked = build_vote_fields(
+        opened, ingrid="ja", karin="ja", goran="nej", anneli="nej", osten="avstår"
+    )
+    done = office.post(f"{PARAGRAPH_URL}/omrostning", data=form | marked | {"do": "save"})
+    row = get_deliberation(opened).ballots[0]
     assert done.location.endswith(f"/omrostning/{row.id}#avgors")
-    page = office.get(f"{ONE}/omrostning/{row.id}")
+    page = office.get(f"{PARAGRAPH_URL}/omrostning/{row.id}")
     assert "Röstetalet är lika, 2 mot 2. Ordföranden avgör." in page.words
     assert (
         "Omröstningen slutade lika. Ange ordförandens utslagsröst."
-        in office.get(ONE, follow_redirects=True).words
+        in office.get(PARAGRAPH_URL, follow_redirects=True).words
     )
-    done = office.post(f"{ONE}/omrostning/{row.id}", data=page.form() | {"casting": "nej"})
+    done = office.post(
+        f"{PARAGRAPH_URL}/omrostning/{row.id}", data=page.form() | {"casting": "nej"}
+    )
     assert done.location.endswith("#hande")
-    assert happened(opened).ballots[0].casting is Choice.NO
+    assert get_deliberation(opened).ballots[0].casting is Choice.NO
 
 
 def test_rule_k1_a_chair_who_abstains_at_a_tie_is_asked_again(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    form = office.get(f"{ONE}/omrostning").form()
-    marked = votes(opened, ingrid="avstår", karin="ja", goran="nej")
-    page = office.post(f"{ONE}/omrostning", data=form | marked)
+    form = office.get(f"{PARAGRAPH_URL}/omrostning").form()
+    marked = build_vote_fields(opened, ingrid="avstår", karin="ja", goran="nej")
+    page = office.post(f"{PARAGRAPH_URL}/omrostning", data=form | marked)
     assert page.status_code == 422
     assert "Ordföranden kan inte avstå när röstetalet är lika." in page.words
-    assert page.form()[next(iter(votes(opened, ingrid="avstår")))] == "avstår"
+    assert page.form()[next(iter(build_vote_fields(opened, ingrid="avstår")))] == "avstår"
 
 
 def test_a_secret_ballot_has_counts_only(office: HtmlClient, opened: SeedMeeting) -> None:
     path = "omrostning?slag=sluten"
-    page = send(office, path, yes_count="9", no_count="1", abstain_count="-1")
+    page = submit_form(office, path, yes_count="9", no_count="1", abstain_count="-1")
     assert "Antalet kan inte vara negativt." in page.words
-    page = send(office, path, yes_count="9", no_count="1")
+    page = submit_form(office, path, yes_count="9", no_count="1")
     assert "Högst 5 kan ha röstat." in page.words
-    assert send(office, path, yes_count="3", no_count="1", do="save").status_code == 303
-    row = happened(opened).ballots[0]
+    assert submit_form(office, path, yes_count="3", no_count="1", do="save").status_code == 303
+    row = get_deliberation(opened).ballots[0]
     assert (row.secret, row.yes_count, row.votes) == (True, 3, ())
-    assert office.get(f"{ONE}/omrostning/{row.id}").value("yes_count") == "3"
-    other = office.get(f"{ONE}/omrostning/{row.id}?slag=oppen")
+    assert office.get(f"{PARAGRAPH_URL}/omrostning/{row.id}").value("yes_count") == "3"
+    other = office.get(f"{PARAGRAPH_URL}/omrostning/{row.id}?slag=oppen")
     assert "Ingrid Sandahl" in other.words
-    assert office.get(f"{ONE}/omrostning?slag=annat").status_code == 200
+    assert office.get(f"{PARAGRAPH_URL}/omrostning?slag=annat").status_code == 200
 
 
 def test_rule_f14_an_election_asks_whom_the_lot_fell_on(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    path = f"{ONE}/omrostning?slag=val"
+    path = f"{PARAGRAPH_URL}/omrostning?slag=val"
     form = office.get(path).form()
     page = office.post(path, data=form | {"do": "add", "candidates-0-name": "Karin Wallmark"})
     assert page.value("candidates-0-name") == "Karin Wallmark"
     assert page.value("candidates-5-name") == ""
     rows = {"candidates-0-votes": "2", "candidates-1-name": "Göran Lidgren"}
     rows |= {"candidates-1-votes": "2", "abstain_count": "1"}
-    done = office.post(path, data=page.form() | rows | {"do": "save"})
-    assert done.location.endswith("#avgors")
-    row = happened(opened).ballots[0]
-    page = office.get(f"{ONE}/omrostning/{row.id}")
+    response = office.post(path, data=page.form() | rows | {"do": "save"})
+    assert response.location.endswith("#avgors")
+    row = get_deliberation(opened).ballots[0]
+    page = office.get(f"{PARAGRAPH_URL}/omrostning/{row.id}")
     assert "Rösterna är lika för Karin Wallmark och Göran Lidgren. Lotten avgör." in page.words
-    office.post(f"{ONE}/omrostning/{row.id}", data=page.form() | {"lot_fell_on": "Göran Lidgren"})
+    office.post(
+        f"{PARAGRAPH_URL}/omrostning/{row.id}", data=page.form() | {"lot_fell_on": "Göran Lidgren"}
+    )
     assert (
         "genom lottning, som utfaller på Göran Lidgren."
-        in office.get(ONE, follow_redirects=True).words
+        in office.get(PARAGRAPH_URL, follow_redirects=True).words
     )
-    assert "Valet sker genom öppen" not in office.get(ONE, follow_redirects=True).words
-    shown = office.get(f"{ONE}/omrostning?slag=oppet-val").form() | {
+    assert "Valet sker genom öppen" not in office.get(PARAGRAPH_URL, follow_redirects=True).words
+    open_election_form = office.get(f"{PARAGRAPH_URL}/omrostning?slag=oppet-val").form() | {
         "candidates-0-name": "Karin Wallmark",
         "candidates-0-votes": "3",
     }
-    office.post(f"{ONE}/omrostning?slag=oppet-val", data=shown | {"do": "save"})
-    assert "Valet sker genom öppen omröstning." in office.get(ONE, follow_redirects=True).words
+    office.post(
+        f"{PARAGRAPH_URL}/omrostning?slag=oppet-val", data=open_election_form | {"do": "save"}
+    )
+    assert (
+        "Valet sker genom öppen omröstning."
+        in office.get(PARAGRAPH_URL, follow_redirects=True).words
+    )
 
 
 def test_rule_k2_a_dissent_is_for_ones_own_motion(office: HtmlClient, opened: SeedMeeting) -> None:
     karin = opened.attendee("karin")
-    send(office, "yrkande", movers=[karin], kind="rejection")
-    motion = happened(opened).motions[0]
+    submit_form(office, "yrkande", movers=[karin], kind="rejection")
+    motion = get_deliberation(opened).motions[0]
     values = {"person": karin, "motion": motion.id, "notified_at": "10:30"}
-    assert send(office, "reservation", **values).status_code == 303
-    words = office.get(ONE, follow_redirects=True).words
+    assert submit_form(office, "reservation", **values).status_code == 303
+    words = office.get(PARAGRAPH_URL, follow_redirects=True).words
     assert "reserverar sig mot beslutet till förmån för sitt eget yrkande." in words
-    row = happened(opened).dissents[0]
-    send(office, f"reservation/{row.id}", motivation="För dyrt.")
+    row = get_deliberation(opened).dissents[0]
+    submit_form(office, f"reservation/{row.id}", motivation="För dyrt.")
     assert (
-        "Motivering till reservationen: För dyrt." in office.get(ONE, follow_redirects=True).words
+        "Motivering till reservationen: För dyrt."
+        in office.get(PARAGRAPH_URL, follow_redirects=True).words
     )
-    page = send(office, "reservation", person=karin, notified_at="10:30")
+    page = submit_form(office, "reservation", person=karin, notified_at="10:30")
     assert "Personen har redan reserverat sig" in page.words
-    page = send(office, "reservation", person=opened.attendee("helena"), notified_at="10:30")
+    page = submit_form(office, "reservation", person=opened.attendee("helena"), notified_at="10:30")
     assert page.status_code == 422
 
 
-def test_an_older_page_of_who_takes_no_part_keeps_who_is_marked(
+def test_stale_non_participation_form_does_not_overwrite(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    older = office.get(f"{ONE}/deltar-inte").form()
-    send(office, "deltar-inte", people=[opened.attendee("karin")])
-    asked = office.post(f"{ONE}/deltar-inte", data=older | {"people": opened.attendee("ingrid")})
-    assert asked.status_code == 422
-    assert set(happened(opened).not_taking_part) == {opened.attendee("karin")}
+    stale_form = office.get(f"{PARAGRAPH_URL}/deltar-inte").form()
+    submit_form(office, "deltar-inte", people=[opened.attendee("karin")])
+    response = office.post(
+        f"{PARAGRAPH_URL}/deltar-inte", data=stale_form | {"people": opened.attendee("ingrid")}
+    )
+    assert response.status_code == 422
+    assert set(get_deliberation(opened).not_taking_part) == {opened.attendee("karin")}
 
 
-def test_the_same_new_thing_sent_again_is_asked_about_first(
+def test_duplicate_statement_needs_confirmation(office: HtmlClient, opened: SeedMeeting) -> None:
+    fields = {"person": 0, "text": "Frågan återkommer.", "kind": "note"}
+    assert submit_form(office, "yttrande", **fields | {"text": ""}).status_code == 422
+    submit_form(office, "yttrande", **fields)
+    assert "nyss sparat samma uppgifter" in submit_form(office, "yttrande", **fields).words
+    assert len(get_deliberation(opened).statements) == 1
+    submit_form(office, "yttrande", **fields)
+    submit_form(office, "yttrande", **fields | {"text": "En annan."})
+    assert len(get_deliberation(opened).statements) == 3
+
+
+def test_statements_and_non_participation_are_recorded(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    said = {"person": 0, "text": "Frågan återkommer.", "kind": "note"}
-    assert send(office, "yttrande", **said | {"text": ""}).status_code == 422
-    send(office, "yttrande", **said)
-    assert "nyss sparat samma uppgifter" in send(office, "yttrande", **said).words
-    assert len(happened(opened).statements) == 1
-    send(office, "yttrande", **said)
-    send(office, "yttrande", **said | {"text": "En annan."})
-    assert len(happened(opened).statements) == 3
-
-
-def test_statements_and_who_takes_no_part(office: HtmlClient, opened: SeedMeeting) -> None:
     helena, karin = opened.attendee("helena"), opened.attendee("karin")
-    send(office, "yttrande", person=helena, text="Bilaga 7", kind="particular")
-    send(office, "yttrande", person=0, text="Frågan återkommer.", kind="note")
-    send(office, "deltar-inte", people=[karin])
-    words = office.get(ONE, follow_redirects=True).words
+    submit_form(office, "yttrande", person=helena, text="Bilaga 7", kind="particular")
+    submit_form(office, "yttrande", person=0, text="Frågan återkommer.", kind="note")
+    submit_form(office, "deltar-inte", people=[karin])
+    words = office.get(PARAGRAPH_URL, follow_redirects=True).words
     assert "Helena Rosvall lämnar ett särskilt yttrande, bilaga 7." in words
     assert "Protokollsanteckning: Frågan återkommer." in words
     assert "Karin Wallmark deltar inte i beslutet." in words
-    row = happened(opened).statements[1]
-    send(office, f"yttrande/{row.id}", text="Frågan kommer åter.")
-    assert "Deltar inte i beslutet: Karin Wallmark." in office.get(f"{ONE}/omrostning").words
-    page = send(office, "reservation", person=karin, notified_at="10:30")
+    row = get_deliberation(opened).statements[1]
+    submit_form(office, f"yttrande/{row.id}", text="Frågan kommer åter.")
+    assert (
+        "Deltar inte i beslutet: Karin Wallmark." in office.get(f"{PARAGRAPH_URL}/omrostning").words
+    )
+    page = submit_form(office, "reservation", person=karin, notified_at="10:30")
     assert page.status_code == 422
     add_change(opened, "karin", ChangeKind.ABSENT, 62, last=62)
     opened.session.commit()
-    assert office.get(f"{ONE}/deltar-inte").status_code == 200
+    assert office.get(f"{PARAGRAPH_URL}/deltar-inte").status_code == 200
     assert (
         "har markeringen Deltar inte i beslutet men tjänstgör inte"
-        in office.get(ONE, follow_redirects=True).words
+        in office.get(PARAGRAPH_URL, follow_redirects=True).words
     )
 
 
-def test_who_takes_no_part_cannot_have_voted(office: HtmlClient, opened: SeedMeeting) -> None:
-    form = office.get(f"{ONE}/omrostning").form()
-    office.post(f"{ONE}/omrostning", data=form | votes(opened, karin="ja") | {"do": "save"})
-    page = send(office, "deltar-inte", people=[opened.attendee("karin")])
+def test_member_who_voted_cannot_be_marked_as_not_taking_part(
+    office: HtmlClient, opened: SeedMeeting
+) -> None:
+    form = office.get(f"{PARAGRAPH_URL}/omrostning").form()
+    office.post(
+        f"{PARAGRAPH_URL}/omrostning",
+        data=form | build_vote_fields(opened, karin="ja") | {"do": "save"},
+    )
+    page = submit_form(office, "deltar-inte", people=[opened.attendee("karin")])
     assert page.status_code == 422
     assert "Karin Wallmark har röstat vid den här paragrafen." in page.words
 
@@ -311,12 +335,12 @@ def test_who_takes_no_part_cannot_have_voted(office: HtmlClient, opened: SeedMee
 def test_the_form_follows_its_paragraph_when_the_order_has_changed(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    form = office.get(f"{ONE}/yrkande").form()
-    office.post(f"{ONE}/flytta", data={"do": "up"})
+    form = office.get(f"{PARAGRAPH_URL}/yrkande").form()
+    office.post(f"{PARAGRAPH_URL}/flytta", data={"do": "up"})
     form |= {"movers": [opened.attendee("karin")], "kind": "rejection"}
-    done = office.post(f"{ONE}/yrkande", data=form)
+    done = office.post(f"{PARAGRAPH_URL}/yrkande", data=form)
     assert done.location.endswith("/skriv?oppen=5#hande")
-    assert happened(opened, 5).motions
+    assert get_deliberation(opened, 5).motions
 
 
 def test_without_anybody_who_serves_the_pages_say_so(
@@ -325,26 +349,26 @@ def test_without_anybody_who_serves_the_pages_say_so(
     for key in ("ingrid", "osten", "karin", "goran", "anneli"):
         add_change(opened, key, ChangeKind.ABSENT, 62, last=62)
     opened.session.commit()
-    assert "Ingen tjänstgör vid paragrafen." in office.get(f"{ONE}/omrostning").words
-    assert "Ingen tjänstgör vid paragrafen." in office.get(f"{ONE}/deltar-inte").words
+    assert "Ingen tjänstgör vid paragrafen." in office.get(f"{PARAGRAPH_URL}/omrostning").words
+    assert "Ingen tjänstgör vid paragrafen." in office.get(f"{PARAGRAPH_URL}/deltar-inte").words
 
 
-def test_other_addresses_are_not_found_and_frozen_minutes_refused(
+def test_unknown_urls_are_not_found_and_frozen_minutes_are_refused(
     client: HtmlClient, sign_in: Any, db_session: Session
 ) -> None:
-    made = seed_minutes_closed(db_session)
-    sign_in(client, made.user("helena"))
+    seed_meeting = seed_minutes_closed(db_session)
+    sign_in(client, seed_meeting.user("helena"))
     for path in ("/yrkande/99999", "/omrostning/99999", "/../99/yrkande"):
-        assert client.get(f"{ONE}{path}").status_code == 404
+        assert client.get(f"{PARAGRAPH_URL}{path}").status_code == 404
     assert client.get("/sammantraden/2016-11-18/protokoll/skriv/99/yrkande").status_code == 404
     freezing.freeze_minutes(
         db_session,
-        actor=made.actor,
-        meeting=made.meeting,
-        version=freezing.compute_fingerprint(db_session, made.facts),
+        actor=seed_meeting.actor,
+        meeting=seed_meeting.meeting,
+        version=freezing.compute_fingerprint(db_session, seed_meeting.facts),
     )
     db_session.commit()
-    page = client.get(f"{ONE}/yrkande")
+    page = client.get(f"{PARAGRAPH_URL}/yrkande")
     assert page.status_code == 422
     assert "Protokollet kan inte ändras nu." in page.words
 
@@ -353,24 +377,28 @@ def test_a_member_of_the_board_does_not_write(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
     sign_in(client, opened.user("karin"))
-    assert client.get(f"{ONE}/omrostning").status_code in {403, 404}
+    assert client.get(f"{PARAGRAPH_URL}/omrostning").status_code in {403, 404}
 
 
-def test_the_minutes_on_screen_say_it_all_in_order(office: HtmlClient, opened: SeedMeeting) -> None:
+def test_minutes_page_shows_the_deliberation_in_order(
+    office: HtmlClient, opened: SeedMeeting
+) -> None:
     karin = opened.attendee("karin")
-    send(office, "yrkande", movers=[karin], kind="rejection")
-    send(office, "proposition", finding=APPROVED)
-    form = office.get(f"{ONE}/omrostning").form()
-    marked = votes(opened, ingrid="ja", osten="ja", anneli="ja", karin="nej", goran="avstår")
-    office.post(f"{ONE}/omrostning", data=form | marked | {"do": "save"})
-    send(
+    submit_form(office, "yrkande", movers=[karin], kind="rejection")
+    submit_form(office, "proposition", finding=APPROVED)
+    form = office.get(f"{PARAGRAPH_URL}/omrostning").form()
+    marked = build_vote_fields(
+        opened, ingrid="ja", osten="ja", anneli="ja", karin="nej", goran="avstår"
+    )
+    office.post(f"{PARAGRAPH_URL}/omrostning", data=form | marked | {"do": "save"})
+    submit_form(
         office,
         "reservation",
         person=karin,
-        motion=happened(opened).motions[0].id,
+        motion=get_deliberation(opened).motions[0].id,
         notified_at="10:30",
     )
-    send(office, "yttrande", person=karin, text="Bilaga 9", kind="particular")
+    submit_form(office, "yttrande", person=karin, text="Bilaga 9", kind="particular")
     words = office.get("/sammantraden/2016-11-18/protokoll").words
     places = [
         words.index(text)
@@ -391,10 +419,13 @@ def test_the_minutes_on_screen_say_it_all_in_order(office: HtmlClient, opened: S
 def test_the_page_of_a_ballot_costs_a_fixed_number_of_statements(
     office: HtmlClient, opened: SeedMeeting, counting: Any
 ) -> None:
-    form = office.get(f"{ONE}/omrostning").form()
-    office.post(f"{ONE}/omrostning", data=form | votes(opened, karin="ja") | {"do": "save"})
-    path = f"{ONE}/omrostning/{happened(opened).ballots[0].id}"
+    form = office.get(f"{PARAGRAPH_URL}/omrostning").form()
+    office.post(
+        f"{PARAGRAPH_URL}/omrostning",
+        data=form | build_vote_fields(opened, karin="ja") | {"do": "save"},
+    )
+    path = f"{PARAGRAPH_URL}/omrostning/{get_deliberation(opened).ballots[0].id}"
     office.get(path)
-    with counting() as seen:
+    with counting() as statements:
         office.get(path)
-    assert len(seen) <= STATEMENTS, "\n".join(seen)
+    assert len(statements) <= STATEMENT_BUDGET, "\n".join(statements)

@@ -18,30 +18,30 @@ DAY = "/sammantraden/2016-11-18"
 PAGE = f"{DAY}/narvaro/distans"
 
 
-def prefix(form: dict[str, str], attendance_id: int) -> str:
+def get_field_prefix(form: dict[str, str], attendance_id: int) -> str:
     """Return the name prefix of one attendee's form fields."""
-    found = next(
+    field_name = next(
         name
         for name, value in form.items()
         if name.endswith("-attendance_id") and value == str(attendance_id)
     )
-    return found.removesuffix("attendance_id")
+    return field_name.removesuffix("attendance_id")
 
 
-def an_earlier_meeting(made: SeedMeeting) -> Minutes:
+def create_earlier_minutes(seed_meeting: SeedMeeting) -> Minutes:
     """Create an earlier meeting of the same body and return its minutes."""
-    now = made.meeting
+    current_meeting = seed_meeting.meeting
     columns = {c.name for c in Meeting.__table__.columns} - {
         "id",
         "day",
         "version_id",
         "calendar_uid",
     }
-    values = {name: getattr(now, name) for name in columns}
-    values["held_on"] = now.held_on - timedelta(days=60)
+    values = {name: getattr(current_meeting, name) for name in columns}
+    values["held_on"] = current_meeting.held_on - timedelta(days=60)
     meeting = Meeting(**values, calendar_uid="earlier")
-    made.session.add(meeting)
-    made.session.flush()
+    seed_meeting.session.add(meeting)
+    seed_meeting.session.flush()
     minutes = Minutes(
         meeting_id=meeting.id,
         opened_at=None,
@@ -49,16 +49,16 @@ def an_earlier_meeting(made: SeedMeeting) -> Minutes:
         attestation_on=None,
         attestation_time=None,
     )
-    made.session.add(minutes)
+    seed_meeting.session.add(minutes)
     return minutes
 
 
-def test_one_page_says_who_is_elsewhere_why_and_by_what_decision_rule_f16(
+def test_one_page_records_remote_attendees_reasons_and_basis_rule_f16(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
     sign_in(client, opened.user("helena"))
     form = client.get(PAGE).form()
-    karin, goran = (prefix(form, opened.attendee(key)) for key in ("karin", "goran"))
+    karin, goran = (get_field_prefix(form, opened.attendee(key)) for key in ("karin", "goran"))
     form |= {
         "basis": "styrelsens beslut den 12 februari 2016, § 8",
         f"{karin}mode": "audio",
@@ -100,8 +100,8 @@ def test_freezing_asks_for_the_decision_and_the_reason_with_a_link_there_rule_f1
 def test_the_decision_is_remembered_from_the_earlier_meeting_until_it_is_saved_rule_f16(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
-    made = an_earlier_meeting(opened)
-    made.distance_basis = "arbetsordningen, 7 §"
+    earlier_minutes = create_earlier_minutes(opened)
+    earlier_minutes.distance_basis = "arbetsordningen, 7 §"
     opened.session.commit()
     sign_in(client, opened.user("helena"))
     page = client.get(PAGE)
@@ -127,13 +127,13 @@ def test_a_persons_own_page_takes_the_reason_for_sound_only_rule_f16(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
     sign_in(client, opened.user("helena"))
-    address = f"{DAY}/narvaro/{opened.attendee('karin')}/uppgifter"
-    data = {"capacity": "regular", "mode": "audio", "mode_reason": "bilden bröts"}
-    client.post(address, data=data)
-    found = opened.facts.attendee(opened.attendee("karin"))
-    assert found is not None
-    assert (found.mode, found.mode_reason) == (Mode.AUDIO, "bilden bröts")
-    client.post(address, data=data | {"mode": "video"})
-    found = opened.facts.attendee(opened.attendee("karin"))
-    assert found is not None
-    assert (found.mode, found.mode_reason) == (Mode.VIDEO, "")
+    url = f"{DAY}/narvaro/{opened.attendee('karin')}/uppgifter"
+    fields = {"capacity": "regular", "mode": "audio", "mode_reason": "bilden bröts"}
+    client.post(url, data=fields)
+    attendee = opened.facts.attendee(opened.attendee("karin"))
+    assert attendee is not None
+    assert (attendee.mode, attendee.mode_reason) == (Mode.AUDIO, "bilden bröts")
+    client.post(url, data=fields | {"mode": "video"})
+    attendee = opened.facts.attendee(opened.attendee("karin"))
+    assert attendee is not None
+    assert (attendee.mode, attendee.mode_reason) == (Mode.VIDEO, "")

@@ -23,41 +23,43 @@ from tests.factories.minutes import (
 )
 
 
-def played(session: Session) -> SeedMeeting:
+def seed_meeting_with_duty_changes(session: Session) -> SeedMeeting:
     """Seed a closed meeting with stand-in officers, a rejected recusal and remote attendance."""
-    made = seed_minutes_closed(session)
-    add_change(made, "karin", ChangeKind.CHAIRING, 66, last=66)
-    add_change(made, "osten", ChangeKind.WRITING, 67, last=67)
+    seed_meeting = seed_minutes_closed(session)
+    add_change(seed_meeting, "karin", ChangeKind.CHAIRING, 66, last=66)
+    add_change(seed_meeting, "osten", ChangeKind.WRITING, 67, last=67)
     changes.recuse(
         session,
-        actor=made.actor,
-        meeting=made.meeting,
-        attendance_id=made.attendee("karin"),
-        from_paragraph_id=made.paragraph(68),
-        to_paragraph_id=made.paragraph(68),
-        raised_by_id=made.attendee("osten"),
+        actor=seed_meeting.actor,
+        meeting=seed_meeting.meeting,
+        attendance_id=seed_meeting.attendee("karin"),
+        from_paragraph_id=seed_meeting.paragraph(68),
+        to_paragraph_id=seed_meeting.paragraph(68),
+        raised_by_id=seed_meeting.attendee("osten"),
         ruling=Ruling.NOT_RECUSED,
     )
     attendance.set_distance(
         session,
-        actor=made.actor,
-        meeting=made.meeting,
+        actor=seed_meeting.actor,
+        meeting=seed_meeting.meeting,
         basis="arbetsordningen, 7 §",
-        marks=[ModeMark(made.attendee("karin"), Mode.VIDEO)],
+        marks=[ModeMark(seed_meeting.attendee("karin"), Mode.VIDEO)],
     )
     session.commit()
-    return made
+    return seed_meeting
 
 
 def test_rule_att_the_frozen_minutes_have_the_signers_of_each_paragraph(
     db_session: Session,
 ) -> None:
-    made = played(db_session)
-    version = freezing.freeze_minutes(db_session, actor=made.actor, meeting=made.meeting)
+    seed_meeting = seed_meeting_with_duty_changes(db_session)
+    version = freezing.freeze_minutes(
+        db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting
+    )
     db_session.commit()
-    signed = {one.name: one.role for one in version.signers}
-    assert signed["Karin Wallmark"] in {SignerRole.CHAIR, SignerRole.ATTESTER}
-    assert signed["Östen Forsmark"] in {SignerRole.SECRETARY, SignerRole.ATTESTER}
+    roles_by_name = {signer.name: signer.role for signer in version.signers}
+    assert roles_by_name["Karin Wallmark"] in {SignerRole.CHAIR, SignerRole.ATTESTER}
+    assert roles_by_name["Östen Forsmark"] in {SignerRole.SECRETARY, SignerRole.ATTESTER}
     data = version.file_version.data
     assert data is not None
     spans = {row["namn"]: row["paragrafer"] for row in data["underskrifter"]}
@@ -77,15 +79,15 @@ def test_rule_att_the_frozen_minutes_have_the_signers_of_each_paragraph(
         assert sentence in text
 
 
-def test_rule_att_somebody_else_leads_and_writes_a_paragraph(opened: SeedMeeting) -> None:
+def test_rule_att_stand_in_chairs_or_takes_minutes_for_a_paragraph(opened: SeedMeeting) -> None:
     add_change(opened, "karin", ChangeKind.CHAIRING, 64, last=64, partly=True)
     add_change(opened, "goran", ChangeKind.WRITING, 65)
     table = opened.facts.table
-    led, wrote = table.chair(8), [table.secretary(place) for place in (8, 9, 14)]
-    assert led is not None
-    assert led.name == "Karin Wallmark"
-    assert not led.changes[0].partly
-    assert [one and one.name for one in wrote] == [
+    chair, secretaries = table.chair(8), [table.secretary(place) for place in (8, 9, 14)]
+    assert chair is not None
+    assert chair.name == "Karin Wallmark"
+    assert not chair.changes[0].partly
+    assert [secretary and secretary.name for secretary in secretaries] == [
         "Helena Rosvall",
         "Göran Lidgren",
         "Göran Lidgren",
@@ -119,34 +121,38 @@ def test_rule_att_two_do_not_lead_the_same_paragraph_and_only_the_board_leads(
 def test_an_attester_who_is_entered_late_is_named_in_a_paragraph_that_was_read_through(
     db_session: Session,
 ) -> None:
-    made = seed_minutes_opened(db_session)
-    read = made.facts.at(4)
+    seed_meeting = seed_minutes_opened(db_session)
+    paragraph = seed_meeting.facts.at(4)
     writing.save_paragraph(
         db_session,
-        actor=made.actor,
-        meeting=made.meeting,
-        paragraph_id=read.id,
-        version=read.version,
-        heading=read.heading,
+        actor=seed_meeting.actor,
+        meeting=seed_meeting.meeting,
+        paragraph_id=paragraph.id,
+        version=paragraph.version,
+        heading=paragraph.heading,
         background="Rolf har förhinder.",
-        clauses=read.clauses,
+        clauses=paragraph.clauses,
         confirmed=True,
     )
-    assert not made.facts.at(4).from_proposal
+    assert not seed_meeting.facts.at(4).from_proposal
 
-    given = (("karin", "Karin Wallmark"), ("goran", "Göran Lidgren"), ("goran", "Göran Lidgren"))
-    for key, name in given:
+    attesters = (
+        ("karin", "Karin Wallmark"),
+        ("goran", "Göran Lidgren"),
+        ("goran", "Göran Lidgren"),
+    )
+    for key, name in attesters:
         set_duties(
             db_session,
-            actor=made.actor,
-            meeting=made.meeting,
-            chair_id=made.attendee("ingrid"),
-            secretary_id=made.attendee("helena"),
-            attester_ids=[made.attendee(key)],
+            actor=seed_meeting.actor,
+            meeting=seed_meeting.meeting,
+            chair_id=seed_meeting.attendee("ingrid"),
+            secretary_id=seed_meeting.attendee("helena"),
+            attester_ids=[seed_meeting.attendee(key)],
             attestation_on=date(2016, 11, 28),
         )
-        assert made.facts.at(4).clauses == (
+        assert seed_meeting.facts.at(4).clauses == (
             f"utse {name} att tillsammans med ordföranden justera protokollet",
         )
-    assert made.facts.at(4).background == "Rolf har förhinder."
-    assert made.facts.at(4).version > read.version
+    assert seed_meeting.facts.at(4).background == "Rolf har förhinder."
+    assert seed_meeting.facts.at(4).version > paragraph.version

@@ -11,32 +11,32 @@ from app.kernel.database import audit_log
 from app.meetings.minutes.models import Paragraph, UnsavedText
 from app.meetings.minutes.services import freezing
 from tests.factories.minutes import SeedMeeting, seed_minutes_closed
-from tests.support.html_client import HtmlClient, Page, number_in
+from tests.support.html_client import HtmlClient, Page, get_version_number
 
 WRITE = "/sammantraden/2016-11-18/protokoll/skriv"
 JSON = {"Accept": "application/json"}
-STATEMENTS = 21
+STATEMENT_BUDGET = 21
 
 
-def held(session: Session) -> list[UnsavedText]:
+def list_unsaved_texts(session: Session) -> list[UnsavedText]:
     """Return the editors' texts that have not been saved into the minutes."""
     return list(session.scalars(select(UnsavedText)))
 
 
-def form_of(page: Page, place: int) -> dict[str, Any]:
+def get_paragraph_form(page: Page, place: int) -> dict[str, Any]:
     """Return what a browser would send from the §'s form."""
     return page.form(f"{WRITE}/{place}")
 
 
-def test_the_address_that_a_paragraph_had_opens_it_on_the_page(office: HtmlClient) -> None:
+def test_legacy_paragraph_url_redirects_to_the_editor(office: HtmlClient) -> None:
     assert office.get(f"{WRITE}/5").location == f"{WRITE}?oppen=5#rad-5"
     assert office.get(f"{WRITE}/ny").location == f"{WRITE}#ny-rubrik"
 
 
-def test_a_paragraph_is_saved_and_the_next_one_comes(
+def test_save_and_next_stores_the_paragraph_and_opens_the_next(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    form = form_of(office.get(f"{WRITE}?oppen=5"), 5)
+    form = get_paragraph_form(office.get(f"{WRITE}?oppen=5"), 5)
     form |= {
         "background": "Ny text med åäö",
         "clauses-0": "att godkänna budgeten",
@@ -48,12 +48,13 @@ def test_a_paragraph_is_saved_and_the_next_one_comes(
     page = office.post(f"{WRITE}/5", data=form)
     assert page.status_code == 303
     assert page.location.endswith("#rad-6")
-    found = opened.facts.at(5)
-    assert found.clauses == ("godkänna budgeten", "uppdra till kansliet att redigera")
-    assert (found.background, found.dispatch_to) == ("Ny text med åäö", "Medlemmarna")
-    assert not found.from_proposal
+    paragraph = opened.facts.at(5)
+    assert paragraph.clauses == ("godkänna budgeten", "uppdra till kansliet att redigera")
+    assert (paragraph.background, paragraph.dispatch_to) == ("Ny text med åäö", "Medlemmarna")
+    assert not paragraph.from_proposal
     last = office.post(
-        f"{WRITE}/14", data={**form_of(office.get(f"{WRITE}?oppen=14"), 14), "do": "next"}
+        f"{WRITE}/14",
+        data={**get_paragraph_form(office.get(f"{WRITE}?oppen=14"), 14), "do": "next"},
     )
     assert last.location.endswith("#rad-14")
 
@@ -61,55 +62,67 @@ def test_a_paragraph_is_saved_and_the_next_one_comes(
 def test_autosave_answers_with_time_and_version_and_keeps_the_mark_of_the_proposal(
     office: HtmlClient, opened: SeedMeeting, clock: Any
 ) -> None:
-    form = form_of(office.get(f"{WRITE}?oppen=6"), 6)
+    form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6)
     first = office.post(f"{WRITE}/6", data=form | {"notes": "En anteckning"}, headers=JSON)
     assert first.json.keys() == {"saved_at", "version", "parts", "hidden"}
-    assert (first.json["saved_at"], number_in(first.json)) == ("12.00", number_in(form) + 1)
+    assert (first.json["saved_at"], get_version_number(first.json)) == (
+        "12.00",
+        get_version_number(form) + 1,
+    )
     assert opened.facts.at(6).from_proposal
     again = office.post(
         f"{WRITE}/6",
         data=form | {"version": first.json["version"], "clauses-0": "avslå"},
         headers=JSON,
     )
-    assert number_in(first.json) < number_in(again.json) == opened.facts.at(6).version
+    assert (
+        get_version_number(first.json)
+        < get_version_number(again.json)
+        == opened.facts.at(6).version
+    )
     assert not opened.facts.at(6).from_proposal
 
 
-def test_saving_by_hand_says_that_the_proposal_has_been_read(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_manual_save_clears_the_from_proposal_mark(office: HtmlClient, opened: SeedMeeting) -> None:
     page = office.get(f"{WRITE}?oppen=6")
     assert page.text.count("Från förslaget") == 3
-    office.post(f"{WRITE}/6", data={**form_of(page, 6), "do": "save"})
+    office.post(f"{WRITE}/6", data={**get_paragraph_form(page, 6), "do": "save"})
     assert not opened.facts.at(6).from_proposal
     assert "Från förslaget" not in office.get(f"{WRITE}?oppen=6").text
 
 
-def test_what_is_not_changed_gets_no_new_version(office: HtmlClient, opened: SeedMeeting) -> None:
-    form = form_of(office.get(f"{WRITE}?oppen=6"), 6)
+def test_unchanged_paragraph_keeps_its_version(office: HtmlClient, opened: SeedMeeting) -> None:
+    form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6)
     for _ in range(2):
-        answer = office.post(f"{WRITE}/6", data=form, headers=JSON)
-        assert answer.json["version"] == form["version"]
+        response = office.post(f"{WRITE}/6", data=form, headers=JSON)
+        assert response.json["version"] == form["version"]
 
 
-def test_autosave_saves_what_is_right_and_tells_what_is_not(
+def test_autosave_saves_valid_fields_and_reports_invalid_ones(
     office: HtmlClient, opened: SeedMeeting, db_session: Session
 ) -> None:
     before = opened.facts.at(6).heading
-    form = form_of(office.get(f"{WRITE}?oppen=6"), 6) | {"heading": "", "background": "Ny text"}
-    answer = office.post(f"{WRITE}/6", data=form, headers=JSON)
-    assert answer.status_code == 200
-    told = {"name": "heading", "label": "Rubrik", "text": "Skriv en rubrik för paragrafen."}
-    assert answer.json["wrong"] == [told]
+    form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6) | {
+        "heading": "",
+        "background": "Ny text",
+    }
+    response = office.post(f"{WRITE}/6", data=form, headers=JSON)
+    assert response.status_code == 200
+    expected_error = {
+        "name": "heading",
+        "label": "Rubrik",
+        "text": "Skriv en rubrik för paragrafen.",
+    }
+    assert response.json["wrong"] == [expected_error]
     assert (opened.facts.at(6).heading, opened.facts.at(6).background) == (before, "Ny text")
-    assert [row.text.startswith("Ny text") for row in held(db_session)] == [True]
-    form |= {"heading": before, "version": answer.json["version"]}
+    assert [row.text.startswith("Ny text") for row in list_unsaved_texts(db_session)] == [True]
+    form |= {"heading": before, "version": response.json["version"]}
     assert "wrong" not in office.post(f"{WRITE}/6", data=form, headers=JSON).json
-    assert not held(db_session)
+    assert not list_unsaved_texts(db_session)
 
 
-def test_what_is_wrong_stays_on_the_page_when_somebody_saves(office: HtmlClient) -> None:
-    form = form_of(office.get(f"{WRITE}?oppen=6"), 6) | {"heading": ""}
+def test_invalid_manual_save_keeps_the_input(office: HtmlClient) -> None:
+    form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6) | {"heading": ""}
     page = office.post(f"{WRITE}/6", data=form | {"notes": "kvar"})
     assert page.status_code == 422
     assert page.value("notes") == "kvar"
@@ -118,7 +131,7 @@ def test_what_is_wrong_stays_on_the_page_when_somebody_saves(office: HtmlClient)
 def test_control_characters_are_shown_and_nothing_is_saved(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    form = form_of(office.get(f"{WRITE}?oppen=6"), 6)
+    form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6)
     form |= {"background": "Klocka\x07 här", "clauses-0": "förlänga\x02tiden"}
     page = office.post(f"{WRITE}/6", data=form)
     assert page.status_code == 422
@@ -131,20 +144,22 @@ def test_control_characters_are_shown_and_nothing_is_saved(
 def test_two_people_who_save_the_same_paragraph_both_see_both_texts(
     office: HtmlClient, new_client: Any, sign_in: Any, opened: SeedMeeting
 ) -> None:
-    other = new_client()
-    sign_in(other, opened.user("ingrid"))
-    mine, theirs = (form_of(c.get(f"{WRITE}?oppen=6"), 6) for c in (office, other))
-    kept = theirs | {"background": "Ordförandens text", "clauses-3": "ordförandens sats"}
-    assert other.post(f"{WRITE}/6", data=kept).status_code == 303
-    lost = mine | {"background": "Kansliets text", "notes": "Bara min"}
-    assert office.post(f"{WRITE}/6", data=lost, headers=JSON).status_code == 409
-    page = office.post(f"{WRITE}/6", data=lost)
+    chair = new_client()
+    sign_in(chair, opened.user("ingrid"))
+    office_form, chair_form = (
+        get_paragraph_form(c.get(f"{WRITE}?oppen=6"), 6) for c in (office, chair)
+    )
+    first_edit = chair_form | {"background": "Ordförandens text", "clauses-3": "ordförandens sats"}
+    assert chair.post(f"{WRITE}/6", data=first_edit).status_code == 303
+    conflicting_edit = office_form | {"background": "Kansliets text", "notes": "Bara min"}
+    assert office.post(f"{WRITE}/6", data=conflicting_edit, headers=JSON).status_code == 409
+    page = office.post(f"{WRITE}/6", data=conflicting_edit)
     assert page.status_code == 409
-    assert [one.text for one in page.tree.findall(".//section/h2")] == ["Bakgrund"]
+    assert [heading.text for heading in page.tree.findall(".//section/h2")] == ["Bakgrund"]
     assert (page.value("background"), "Ordförandens text" in page.words) == ("Kansliets text", True)
     assert "Ingrid Sandahl" in page.words
-    found = opened.facts.at(6)
-    assert (found.background, found.notes) == ("Ordförandens text", "")
+    paragraph = opened.facts.at(6)
+    assert (paragraph.background, paragraph.notes) == ("Ordförandens text", "")
     settled = page.form() | {"background": "Båda"}
     assert office.post(f"{WRITE}/6", data=settled).status_code == 303
     assert opened.facts.at(6).background == "Båda"
@@ -156,7 +171,7 @@ def test_two_people_who_save_the_same_paragraph_both_see_both_texts(
 
 
 def test_the_same_text_twice_is_no_conflict(office: HtmlClient, opened: SeedMeeting) -> None:
-    form = form_of(office.get(f"{WRITE}?oppen=6"), 6) | {"background": "Samma"}
+    form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6) | {"background": "Samma"}
     for _ in range(2):
         assert office.post(f"{WRITE}/6", data=form).status_code == 303
 
@@ -164,7 +179,9 @@ def test_the_same_text_twice_is_no_conflict(office: HtmlClient, opened: SeedMeet
 def test_a_lapsed_login_keeps_what_was_written(
     client: HtmlClient, office: HtmlClient, new_client: Any, opened: SeedMeeting
 ) -> None:
-    form = form_of(office.get(f"{WRITE}?oppen=6"), 6) | {"background": "Halvvägs genom en mening"}
+    form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6) | {
+        "background": "Halvvägs genom en mening"
+    }
     stranger = new_client()
     assert stranger.post(f"{WRITE}/6", data=form, headers=JSON).status_code == 401
     page = stranger.post(f"{WRITE}/6", data=form)
@@ -176,7 +193,7 @@ def test_a_lapsed_login_keeps_what_was_written(
 def test_rows_are_added_removed_and_moved_without_script(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    form = form_of(office.get(f"{WRITE}?oppen=6"), 6)
+    form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6)
     page = office.post(f"{WRITE}/6", data=form | {"do": "add", "notes": "inte sparat än"})
     assert page.value("clauses-3") == ""
     assert page.value("notes") == "inte sparat än"
@@ -192,7 +209,7 @@ def test_rows_are_added_removed_and_moved_without_script(
 def test_the_form_follows_its_paragraph_when_the_order_has_changed(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    form = form_of(office.get(f"{WRITE}?oppen=6"), 6) | {"notes": "om förlängningen"}
+    form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6) | {"notes": "om förlängningen"}
     page = office.post(f"{WRITE}/6/flytta", data={"do": "up"})
     assert page.location.endswith("#rad-5")
     office.post(f"{WRITE}/6", data=form)
@@ -201,13 +218,13 @@ def test_the_form_follows_its_paragraph_when_the_order_has_changed(
     assert office.post(f"{WRITE}/6/flytta", data=down).location.endswith("#rad-6")
 
 
-def test_a_paragraph_that_somebody_has_removed_gives_back_what_was_written(
+def test_saving_a_removed_paragraph_shows_the_unsaved_text(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    form = form_of(office.get(f"{WRITE}?oppen=6"), 6) | {"background": "Det jag skrev"}
-    asked = office.get(f"{WRITE}/6/ta-bort").form()
-    assert office.post(f"{WRITE}/6/ta-bort", data=asked).location.endswith("#rad-5")
-    again = office.post(f"{WRITE}/6/ta-bort", data=asked, follow_redirects=True)
+    form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6) | {"background": "Det jag skrev"}
+    removal_form = office.get(f"{WRITE}/6/ta-bort").form()
+    assert office.post(f"{WRITE}/6/ta-bort", data=removal_form).location.endswith("#rad-5")
+    again = office.post(f"{WRITE}/6/ta-bort", data=removal_form, follow_redirects=True)
     assert "redan borttagen" in again.words
     assert len(opened.facts.paragraphs) == 13
     page = office.post(f"{WRITE}/6", data=form)
@@ -225,8 +242,8 @@ def test_an_item_that_came_up_is_added_where_it_belongs_and_named_in_the_agenda(
     page = office.get(WRITE)
     assert office.post(f"{WRITE}/ny", data={"heading": ""}).status_code == 422
     form = page.form(f"{WRITE}/ny") | {"heading": "Studiebesök i Halmstad"}
-    made = office.post(f"{WRITE}/ny", data=form)
-    assert made.location.endswith("#rad-15")
+    response = office.post(f"{WRITE}/ny", data=form)
+    assert response.location.endswith("#rad-15")
     agenda = office.get(f"{WRITE}?oppen=2")
     assert "Skriv in tilläggen i beslutet" in agenda.words
     assert office.post(f"{WRITE}/tillagg").location.endswith("#rad-2")
@@ -243,11 +260,11 @@ def test_a_place_outside_the_minutes_is_not_found(office: HtmlClient) -> None:
         assert office.get(address).status_code == 404
 
 
-def test_the_editor_shows_quorum_presence_annexes_and_what_is_told(
+def test_editor_shows_quorum_presence_annexes_and_the_proposal(
     client: HtmlClient, sign_in: Any, db_session: Session
 ) -> None:
-    made = seed_minutes_closed(db_session)
-    sign_in(client, made.user("helena"))
+    seed_meeting = seed_minutes_closed(db_session)
+    sign_in(client, seed_meeting.user("helena"))
     page = client.get(f"{WRITE}?oppen=5")
     assert "5 av 5, beslutsför" in page.words
     assert "Östen Forsmark anländer kl. 10.15, före § 61." in page.words
@@ -260,18 +277,18 @@ def test_the_editor_shows_quorum_presence_annexes_and_what_is_told(
 def test_the_editor_costs_a_fixed_number_of_statements(
     client: HtmlClient, sign_in: Any, db_session: Session, counting: Any
 ) -> None:
-    made = seed_minutes_closed(db_session)
-    sign_in(client, made.user("helena"))
+    seed_meeting = seed_minutes_closed(db_session)
+    sign_in(client, seed_meeting.user("helena"))
     client.get(f"{WRITE}?oppen=5")
-    with counting() as seen:
+    with counting() as statements:
         client.get(f"{WRITE}?oppen=5")
-    assert len(seen) <= STATEMENTS, "\n".join(seen)
+    assert len(statements) <= STATEMENT_BUDGET, "\n".join(statements)
 
 
 def test_the_log_has_one_row_per_person_and_sitting(
     office: HtmlClient, opened: SeedMeeting, clock: Any
 ) -> None:
-    form = form_of(office.get(f"{WRITE}?oppen=6"), 6)
+    form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6)
     for number in range(3):
         answer = office.post(f"{WRITE}/6", data=form | {"notes": f"rad {number}"}, headers=JSON)
         form["version"] = answer.json["version"]
@@ -282,23 +299,23 @@ def test_the_log_has_one_row_per_person_and_sitting(
     assert len(audit_log.list_entries(opened.session, row)) == 2
 
 
-def test_frozen_minutes_are_not_written(
+def test_frozen_minutes_cannot_be_edited(
     client: HtmlClient, sign_in: Any, db_session: Session
 ) -> None:
-    made = seed_minutes_closed(db_session)
-    row = made.facts.at(6)
+    seed_meeting = seed_minutes_closed(db_session)
+    row = seed_meeting.facts.at(6)
     freezing.freeze_minutes(
         db_session,
-        actor=made.actor,
-        meeting=made.meeting,
-        version=freezing.compute_fingerprint(db_session, made.facts),
+        actor=seed_meeting.actor,
+        meeting=seed_meeting.meeting,
+        version=freezing.compute_fingerprint(db_session, seed_meeting.facts),
     )
-    sign_in(client, made.user("helena"))
+    sign_in(client, seed_meeting.user("helena"))
     assert client.get(f"{WRITE}?oppen=6").status_code == 303
     assert client.get("/sammantraden/2016-11-18/narvaro").status_code == 303
-    data = {"paragraph": row.id, "version": row.version, "heading": "Ny", "kind": "decision"}
-    answer = client.post(f"{WRITE}/6", data=data, headers=JSON)
-    assert answer.status_code == 422
-    assert "Protokollet kan inte ändras nu" in answer.json["sentences"][0]
-    page = client.post(f"{WRITE}/6", data=data | {"background": "Skicka formuläret igen"})
+    fields = {"paragraph": row.id, "version": row.version, "heading": "Ny", "kind": "decision"}
+    response = client.post(f"{WRITE}/6", data=fields, headers=JSON)
+    assert response.status_code == 422
+    assert "Protokollet kan inte ändras nu" in response.json["sentences"][0]
+    page = client.post(f"{WRITE}/6", data=fields | {"background": "Skicka formuläret igen"})
     assert page.value("background") == "Skicka formuläret igen"

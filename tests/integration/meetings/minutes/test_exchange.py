@@ -20,7 +20,7 @@ from app.meetings.minutes.services import attestation, freezing
 from app.meetings.signing import services as signing
 from tests.factories import cycle, immediately, people
 from tests.factories.minutes import seed_minutes_closed
-from tests.integration.meetings.minutes.exchange_help import changed, emptied
+from tests.integration.meetings.minutes.exchange_help import modify_export, reset_database
 from tests.unit.documents.files.files import PDF
 
 HELD = cycle.HELD
@@ -31,14 +31,14 @@ def round_trip(app, session, database, day: date = HELD) -> tuple[bytes, bytes]:
     """Export a meeting, import it into an empty database, and return both exports."""
     session.commit()
     first = exchange.export_meeting(session, day)
-    session = emptied(app, session, database)
+    session = reset_database(app, session, database)
     exchange.import_meeting(session, actor=None, content=first)
     session.commit()
     return first, exchange.export_meeting(session, day)
 
 
 @pytest.mark.parametrize("stage", ["summoned", "drafted", "frozen", "attested"])
-def test_a_meeting_survives_the_move_byte_for_byte(
+def test_meeting_survives_export_and_import_byte_for_byte(
     app, db_session, shared_database, world, stage: str
 ):
     getattr(cycle, stage)(db_session, world)
@@ -55,11 +55,11 @@ def test_a_meeting_survives_the_move_byte_for_byte(
     )
 
 
-def test_signatures_on_paper_voided_versions_and_extracts_go_along(
+def test_paper_signatures_voided_versions_and_extracts_are_exported(
     app, db_session, shared_database, world
 ):
     actor = cycle.office(world)
-    meeting, _ = cycle.frozen(db_session, world)
+    meeting, _ = cycle.create_frozen_minutes(db_session, world)
     services.unlock_minutes(db_session, actor=actor, meeting=meeting, reason="Fel datum i § 3")
     version = freezing.freeze_minutes(db_session, actor=actor, meeting=meeting)
     chair, *others = cycle.signers(world)
@@ -80,18 +80,20 @@ def test_signatures_on_paper_voided_versions_and_extracts_go_along(
     first, second = round_trip(app, db_session, shared_database)
 
     assert first == second
-    voided, standing = json.loads(first)["versions"]
+    voided, current = json.loads(first)["versions"]
     assert voided["void_reason"] == "Fel datum i § 3"
-    assert [one["scan"] is None for one in standing["attestations"]] == [False, True, True]
-    assurance = [one["assurance"] for one in standing["attestations"]]
+    assert [signature["scan"] is None for signature in current["attestations"]] == [
+        False,
+        True,
+        True,
+    ]
+    assurance = [signature["assurance"] for signature in current["attestations"]]
     assert assurance == ["", "password_totp", "password_totp"]
-    assert all(one["evidence"] is None for one in standing["attestations"])
-    assert len(standing["extracts"]) == 1
+    assert all(signature["evidence"] is None for signature in current["attestations"])
+    assert len(current["extracts"]) == 1
 
 
-def test_the_meeting_of_the_eighteenth_of_november_survives_the_move(
-    app, db_session, shared_database
-):
+def test_seed_meeting_survives_export_and_import(app, db_session, shared_database):
     seed_minutes_closed(db_session)
 
     first, second = round_trip(app, db_session, shared_database)
@@ -100,57 +102,59 @@ def test_the_meeting_of_the_eighteenth_of_november_survives_the_move(
     assert len(json.loads(first)["paragraphs"]) == 14
 
 
-def test_an_attested_meeting_is_attested_where_it_arrives(app, db_session, shared_database, world):
-    _, version = cycle.attested(db_session, world)
-    sha256, numbers = version.sha256, [p.number for p in facts(db_session).paragraphs]
+def test_attested_meeting_is_still_attested_after_import(app, db_session, shared_database, world):
+    _, version = cycle.create_attested_minutes(db_session, world)
+    sha256, numbers = version.sha256, [p.number for p in load_minutes(db_session).paragraphs]
 
     round_trip(app, db_session, shared_database)
 
-    there = agenda_queries.get_meeting_on(db_session, HELD)
-    assert there.state is MeetingState.ATTESTED
-    frozen = queries.find_current_version(db_session, there.id)
+    imported = agenda_queries.get_meeting_on(db_session, HELD)
+    assert imported.state is MeetingState.ATTESTED
+    frozen = queries.find_current_version(db_session, imported.id)
     assert frozen is not None
     assert frozen.sha256 == sha256
-    assert [p.number for p in facts(db_session).paragraphs] == numbers
+    assert [p.number for p in load_minutes(db_session).paragraphs] == numbers
     with pytest.raises(DomainError):
-        services.unlock_minutes(db_session, actor=None, meeting=there, reason="Fel")
+        services.unlock_minutes(db_session, actor=None, meeting=imported, reason="Fel")
 
 
-def facts(session):
+def load_minutes(session):
     return queries.load_minutes(session, agenda_queries.get_meeting_on(session, HELD).id)
 
 
-def test_rule_num_the_series_goes_on_after_what_arrived(app, db_session, shared_database, world):
+def test_rule_num_numbering_continues_after_the_imported_paragraphs(
+    app, db_session, shared_database, world
+):
     from app.kernel.database import counters
     from app.meetings.minutes.domain.terms import counter_name
 
-    cycle.frozen(db_session, world)
-    last = facts(db_session).paragraphs[-1].number
+    cycle.create_frozen_minutes(db_session, world)
+    last = load_minutes(db_session).paragraphs[-1].number
 
     round_trip(app, db_session, shared_database)
 
-    assert counters.get_last(db_session, counter_name(facts(db_session).series)) == last
+    assert counters.get_last(db_session, counter_name(load_minutes(db_session).series)) == last
 
 
-def test_rule_o4_what_arrived_is_registered_and_in_the_log(app, db_session, shared_database, world):
-    cycle.attested(db_session, world)
+def test_rule_o4_imported_meeting_is_registered(app, db_session, shared_database, world):
+    cycle.create_attested_minutes(db_session, world)
 
     round_trip(app, db_session, shared_database)
 
-    there = agenda_queries.get_meeting_on(db_session, HELD)
-    [record] = register.list_records(db_session, there.case_id)
+    imported = agenda_queries.get_meeting_on(db_session, HELD)
+    [record] = register.list_records(db_session, imported.case_id)
     assert record.content == "Sammanträdet 2016-11-18, inläst från fil"
     assert {"protokoll-2016-11-18.docx"} <= {file.filename for file in record.files}
 
 
-def test_people_and_cases_that_are_here_already_are_not_made_again(
-    app, db_session, shared_database, world
-):
-    cycle.attested(db_session, world)
+def test_import_reuses_existing_people_and_cases(app, db_session, shared_database, world):
+    cycle.create_attested_minutes(db_session, world)
     db_session.commit()
     content = exchange.export_meeting(db_session, HELD)
-    session = emptied(app, db_session, shared_database)
-    known = people.create_person(session, "Bo Almqvist", email="bo.almqvist@alvbygden.example")
+    session = reset_database(app, db_session, shared_database)
+    existing_person = people.create_person(
+        session, "Bo Almqvist", email="bo.almqvist@alvbygden.example"
+    )
     case = json.loads(content)["cases"][0]
     from app.association.register import services as register_services
 
@@ -165,15 +169,15 @@ def test_people_and_cases_that_are_here_already_are_not_made_again(
     exchange.import_meeting(session, actor=None, content=content)
     session.commit()
 
-    chair = facts(session).attendees[0]
-    assert chair.person_id == known.id
+    chair = load_minutes(session).attendees[0]
+    assert chair.person_id == existing_person.id
     assert register.get_case_by_number(session, case["number"]).opened_on == date(2016, 1, 1)
 
 
-def test_a_posted_meeting_is_written_as_attested_since_the_notice_stays(
+def test_posted_meeting_is_exported_as_attested_without_its_notice(
     app, db_session, shared_database, world
 ):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
     meeting.state = MeetingState.POSTED
 
     first, second = round_trip(app, db_session, shared_database)
@@ -187,8 +191,8 @@ def test_a_day_without_a_meeting_has_nothing_to_export(db_session, world):
         exchange.export_meeting(db_session, date(2016, 11, 19))
 
 
-def test_two_who_cannot_be_told_apart_are_not_written(db_session, world):
-    meeting = cycle.summoned(db_session, world)
+def test_export_refuses_indistinguishable_people(db_session, world):
+    meeting = cycle.create_summoned_meeting(db_session, world)
     from app.meetings.agenda.models import Invitee
 
     for _ in range(2):
@@ -203,15 +207,15 @@ def test_two_who_cannot_be_told_apart_are_not_written(db_session, world):
 
 
 @pytest.mark.parametrize("state", ["attested", "final"])
-def test_the_pages_of_a_meeting_that_arrived_can_be_read(
+def test_pages_of_an_imported_meeting_open(
     app, db_session, shared_database, world, client, sign_in, state: str
 ):
-    cycle.attested(db_session, world)
+    cycle.create_attested_minutes(db_session, world)
     db_session.commit()
-    content = changed(
+    content = modify_export(
         exchange.export_meeting(db_session, HELD), lambda d: d["meeting"].update(state=state)
     )
-    session = emptied(app, db_session, shared_database)
+    session = reset_database(app, db_session, shared_database)
     people.create_association(session)
     exchange.import_meeting(session, actor=None, content=content)
     session.commit()
@@ -225,10 +229,10 @@ def test_the_pages_of_a_meeting_that_arrived_can_be_read(
     assert client.get("/", follow_redirects=True).status_code == 200
 
 
-def test_a_paragraph_attested_at_once_verifies_where_it_arrives(
+def test_immediately_attested_paragraph_verifies_after_import(
     app, db_session, shared_database, world
 ):
-    immediately.attested(db_session, world)
+    immediately.create_attested_paragraph(db_session, world)
 
     round_trip(app, db_session, shared_database)
 
@@ -244,10 +248,10 @@ def test_a_paragraph_attested_at_once_verifies_where_it_arrives(
     ],
     ids=["an older import", "came unsigned", "logged one by one"],
 )
-def test_only_an_older_import_of_attested_minutes_stands_for_a_missing_log_row(
+def test_only_a_legacy_import_of_attested_minutes_excuses_a_missing_log_row(
     db_session, world, details, missed
 ):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     db_session.add(
         attestation.Attestation(
             minutes_version_id=version.id,

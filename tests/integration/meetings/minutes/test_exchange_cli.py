@@ -10,7 +10,7 @@ from sqlalchemy import func, select
 
 from app.meetings.agenda.models import Meeting
 from tests.factories import cycle, people
-from tests.integration.meetings.minutes.exchange_help import changed, emptied
+from tests.integration.meetings.minutes.exchange_help import modify_export, reset_database
 
 
 @pytest.fixture
@@ -25,54 +25,56 @@ def world(db_session, run):
     return people.create_world(db_session, logins=False)
 
 
-def test_a_meeting_goes_out_through_the_one_command_and_in_through_the_other(
+def test_exported_file_can_be_imported(
     app, db_session, shared_database, run, world, tmp_path: Path
 ):
-    cycle.frozen(db_session, world)
+    cycle.create_frozen_minutes(db_session, world)
     db_session.commit()
-    out = run("export", "2016-11-18")
-    assert out.exit_code == 0, out.output
+    export_run = run("export", "2016-11-18")
+    assert export_run.exit_code == 0, export_run.output
     file = tmp_path / "sammantrade.json"
-    file.write_bytes(out.stdout_bytes)
-    emptied(app, db_session, shared_database)
+    file.write_bytes(export_run.stdout_bytes)
+    reset_database(app, db_session, shared_database)
 
-    done = run("import", str(file))
+    import_run = run("import", str(file))
 
-    assert (done.exit_code, done.output) == (0, "Sammanträdet 2016-11-18 är inläst.\n")
-    assert run("export", "2016-11-18", "--body", "Styrelsen").stdout_bytes == out.stdout_bytes
+    assert (import_run.exit_code, import_run.output) == (0, "Sammanträdet 2016-11-18 är inläst.\n")
+    assert (
+        run("export", "2016-11-18", "--body", "Styrelsen").stdout_bytes == export_run.stdout_bytes
+    )
 
 
 def test_a_bad_file_ends_in_an_error_and_nothing_is_kept(
     app, db_session, shared_database, run, world
 ):
-    cycle.summoned(db_session, world)
+    cycle.create_summoned_meeting(db_session, world)
     db_session.commit()
     content = run("export", "2016-11-18").stdout_bytes
-    session = emptied(app, db_session, shared_database)
+    session = reset_database(app, db_session, shared_database)
 
     def spoil(document):
         document["meeting"]["held_on"] = "2017-06-31"
 
-    done = run("import", "-", input=changed(content, spoil))
+    import_run = run("import", "-", input=modify_export(content, spoil))
 
-    assert done.exit_code == 1
-    assert "$.meeting.held_on: Datumet 2017-06-31 finns inte." in done.stderr
-    assert "Ingenting har lästs in. Rätta filen och försök igen." in done.stderr
+    assert import_run.exit_code == 1
+    assert "$.meeting.held_on: Datumet 2017-06-31 finns inte." in import_run.stderr
+    assert "Ingenting har lästs in. Rätta filen och försök igen." in import_run.stderr
     assert session.scalar(select(func.count(Meeting.id))) == 0
 
 
-def test_of_many_faults_the_first_are_shown(run, world):
+def test_only_the_first_of_many_errors_are_shown(run, world):
     people_without_keys = [{} for _ in range(30)]
 
-    done = run("import", "-", input=json.dumps({"people": people_without_keys}).encode())
+    import_run = run("import", "-", input=json.dumps({"people": people_without_keys}).encode())
 
-    lines = done.stderr.splitlines()
+    lines = import_run.stderr.splitlines()
     assert len(lines) == 22
     assert lines[-2] == "… och 11 fel till."
 
 
 @pytest.mark.parametrize(
-    ("words", "said"),
+    ("arguments", "message"),
     [
         (["2016-11-19"], "Det finns inget sammanträde den 2016-11-19."),
         (["2017-06-31"], "Datumet 2017-06-31 finns inte."),
@@ -80,27 +82,27 @@ def test_of_many_faults_the_first_are_shown(run, world):
         (["2016-11-18", "--body", "LSG"], "Det finns inget sammanträde den 2016-11-18."),
     ],
 )
-def test_what_cannot_be_exported_is_said_in_words(db_session, run, world, words, said):
-    cycle.summoned(db_session, world)
+def test_failed_export_prints_an_error_message(db_session, run, world, arguments, message):
+    cycle.create_summoned_meeting(db_session, world)
     db_session.commit()
 
-    done = run("export", *words)
+    export_run = run("export", *arguments)
 
-    assert done.exit_code != 0
-    assert done.stdout == ""
-    assert said in done.stderr
+    assert export_run.exit_code != 0
+    assert export_run.stdout == ""
+    assert message in export_run.stderr
 
 
-def test_two_who_cannot_be_told_apart_are_named(db_session, run, world):
+def test_export_error_names_the_indistinguishable_people(db_session, run, world):
     from app.meetings.agenda.models import Invitee
 
-    meeting = cycle.summoned(db_session, world)
+    meeting = cycle.create_summoned_meeting(db_session, world)
     for _ in range(2):
         person = people.create_person(db_session, "Nils Nilsson")
         db_session.add(Invitee(meeting_id=meeting.id, person_id=person.id, part="other"))
     db_session.commit()
 
-    done = run("export", "2016-11-18")
+    export_run = run("export", "2016-11-18")
 
-    assert done.exit_code == 1
-    assert "Nils Nilsson finns två gånger i personregistret" in done.stderr
+    assert export_run.exit_code == 1
+    assert "Nils Nilsson finns två gånger i personregistret" in export_run.stderr

@@ -16,7 +16,7 @@ from tests.factories import people
 from tests.integration.meetings.minutes.exchange_strategies import MEMBERS, meetings
 
 
-def moved(session: Session, content: bytes, day: date) -> bytes:
+def import_and_reexport(session: Session, content: bytes, day: date) -> bytes:
     """Import a file, export it again, and roll back."""
     try:
         exchange.import_meeting(session, actor=None, content=content)
@@ -35,55 +35,63 @@ def moved(session: Session, content: bytes, day: date) -> bytes:
     suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow],
 )
 @given(document=meetings())
-def test_any_meeting_survives_the_move(db_session, document: dict[str, Any]):
+def test_any_meeting_survives_import_and_export(db_session, document: dict[str, Any]):
     people.create_body(db_session, "Styrelsen", BodyKind.BOARD)
     for name in MEMBERS:
         people.create_member(db_session, name)
     db_session.commit()
     try:
         day = date.fromisoformat(document["meeting"]["held_on"])
-        first = moved(db_session, json.dumps(document).encode(), day)
+        first = import_and_reexport(db_session, json.dumps(document).encode(), day)
 
-        assert moved(db_session, first, day) == first
-        assert parts(json.loads(first), document) == parts(document, document)
+        assert import_and_reexport(db_session, first, day) == first
+        assert extract_comparable_parts(json.loads(first), document) == extract_comparable_parts(
+            document, document
+        )
     finally:
-        empty(db_session)
+        delete_bodies_and_members(db_session)
 
 
-def parts(document: dict[str, Any], like: dict[str, Any]) -> dict[str, Any]:
+def extract_comparable_parts(document: dict[str, Any], original: dict[str, Any]) -> dict[str, Any]:
     """Return the parts that must match, leaving out the person keys chosen by the export."""
-    same = ("agenda", "minutes")
-    own = {"convener", "invitees"}
+    verbatim_fields = ("agenda", "minutes")
+    fields_with_keys = {"convener", "invitees"}
     emails = {person["key"]: person["email"] for person in document["people"]}
     return {
-        "paragraphs": _by_email(document["paragraphs"], emails),
-        **{name: document[name] for name in same},
-        "meeting": {k: v for k, v in document["meeting"].items() if k not in own},
-        "people": sorted(p["email"] for p in document["people"] if p["email"] in _named(like)),
-        "texts": [one["title"] for one in document["attendance"]],
-        "versions": [one["frozen_at"] for one in document["versions"]],
+        "paragraphs": _replace_keys_with_emails(document["paragraphs"], emails),
+        **{name: document[name] for name in verbatim_fields},
+        "meeting": {k: v for k, v in document["meeting"].items() if k not in fields_with_keys},
+        "people": sorted(
+            p["email"]
+            for p in document["people"]
+            if p["email"] in _list_referenced_emails(original)
+        ),
+        "texts": [attendee["title"] for attendee in document["attendance"]],
+        "versions": [version["frozen_at"] for version in document["versions"]],
     }
 
 
-def _by_email(value: Any, emails: dict[str, str]) -> Any:
+def _replace_keys_with_emails(node: Any, emails: dict[str, str]) -> Any:
     """Replace person keys with e-mail addresses, recursively."""
-    if isinstance(value, list):
-        return [_by_email(one, emails) for one in value]
-    if isinstance(value, dict):
+    if isinstance(node, list):
+        return [_replace_keys_with_emails(child, emails) for child in node]
+    if isinstance(node, dict):
         return {
-            name: emails.get(one, one) if name == "person" else _by_email(one, emails)
-            for name, one in value.items()
+            name: emails.get(child, child)
+            if name == "person"
+            else _replace_keys_with_emails(child, emails)
+            for name, child in node.items()
         }
-    return value
+    return node
 
 
-def _named(document: dict[str, Any]) -> set[str]:
+def _list_referenced_emails(document: dict[str, Any]) -> set[str]:
     """Return the e-mail addresses of the people the meeting refers to."""
     text = json.dumps({k: v for k, v in document.items() if k != "people"})
     return {p["email"] for p in document["people"] if f'"{p["key"]}"' in text}
 
 
-def empty(session: Session) -> None:
+def delete_bodies_and_members(session: Session) -> None:
     from app.association.organisation.models import Body, MemberOrganisation
 
     session.rollback()

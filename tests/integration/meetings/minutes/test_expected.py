@@ -13,7 +13,7 @@ from app.meetings.minutes.services import session
 from tests.factories import meetings as make
 from tests.factories.people import create_world
 
-YES, FAR, NO = ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE, ReplyAnswer.ABSENT
+YES, REMOTE, NO = ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE, ReplyAnswer.ABSENT
 
 
 @pytest.fixture
@@ -25,26 +25,26 @@ def world(db_session, clock):
 def opened(db_session, world):
     """``opened({user number in the board: answer})`` opens the meeting after those answers."""
 
-    def do(answers, director=None):
+    def open_after_answers(answers, director=None):
         meeting = make.create_meeting(db_session, world)
         make.send_summons(db_session, world, meeting)
-        people = [(world.board_users[number], said) for number, said in answers.items()]
-        for user, said in people:
+        people = [(world.board_users[number], answer) for number, answer in answers.items()]
+        for user, answer in people:
             replying.give_answer(
                 db_session,
                 actor=None,
                 meeting=meeting,
                 person_id=user.person_id,
-                answer=said,
+                answer=answer,
             )
         session.open_meeting(db_session, actor=make.director(world), meeting=meeting)
         rows = writing.list_attendances(db_session, meeting.id)
         return {row.person_id: row for row in rows}, meeting
 
-    return do
+    return open_after_answers
 
 
-def test_rule_sub_who_has_said_no_is_away_and_the_asked_substitute_serves(
+def test_rule_sub_declining_member_is_absent_and_the_asked_substitute_serves(
     db_session, world, opened
 ):
     rows, meeting = opened({2: NO, 7: YES})
@@ -57,8 +57,8 @@ def test_rule_sub_who_has_said_no_is_away_and_the_asked_substitute_serves(
     assert table.quorum(1).text == "5 av 5, beslutsför"
 
 
-def test_who_takes_part_at_a_distance_does_so_by_video(world, opened):
-    rows, _ = opened({1: FAR})
+def test_remote_attendee_defaults_to_video(world, opened):
+    rows, _ = opened({1: REMOTE})
 
     assert rows[world.vice_chair.person_id].mode is Mode.VIDEO
     assert rows[world.vice_chair.person_id].present
@@ -91,14 +91,14 @@ def test_the_chair_leads_when_neither_has_said_to_come(world, opened):
     assert rows[world.chair.person_id].chairs
 
 
-def test_the_silent_are_as_before(world, opened):
+def test_without_replies_regulars_are_present_and_substitutes_absent(world, opened):
     rows, _ = opened({})
 
     assert all(rows[user.person_id].present for user in world.board_users[:5])
     assert not any(rows[user.person_id].present for user in world.board_users[5:])
 
 
-def test_the_one_who_cannot_come_is_away_and_nobody_is_there_twice(world, opened):
+def test_declining_substitute_is_absent_and_nobody_is_listed_twice(world, opened):
     rows, _ = opened({9: NO})
 
     assert rows[world.board_users[9].person_id].present is False

@@ -19,16 +19,16 @@ from app.meetings.minutes.models import Extract
 from app.meetings.minutes.queries import frozen
 from app.meetings.minutes.services import attestation, changes, freezing
 from tests.factories import cycle
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 DAY = "/sammantraden/2016-11-18"
 
 
-@kept
-def with_a_late_member(session, world):
+@cached_factory
+def attest_with_late_member(session, world):
     """Attest minutes where the vice chair came to § 5 and was recused at § 6."""
-    meeting = cycle.drafted(session, world)
-    facts = cycle.facts(session, meeting)
+    meeting = cycle.create_closed_meeting(session, world)
+    facts = cycle.load_minutes_facts(session, meeting)
     vice = next(p for p in facts.attendees if p.person_id == world.vice_chair.person_id)
     for kind, first, last in ((ChangeKind.ARRIVED, 5, None), (ChangeKind.RECUSED, 6, 6)):
         changes.add_change(
@@ -47,28 +47,36 @@ def with_a_late_member(session, world):
     return meeting
 
 
-def context(session, world, meeting, *numbers):
+def build_extract_context(session, world, meeting, *numbers):
     actor = cycle.office(world)
-    _, data = services.prepare_extract(session, actor=actor, meeting=meeting, numbers=numbers)
-    return data
+    _, extract_context = services.prepare_extract(
+        session, actor=actor, meeting=meeting, numbers=numbers
+    )
+    return extract_context
 
 
-def names(rows):
+def list_names(rows):
     return [row["namn"] for row in rows]
 
 
-def test_an_extract_tells_who_took_part_in_its_paragraph(db_session, world):
-    meeting = with_a_late_member(db_session, world)
+def test_extract_lists_the_participants_of_its_paragraph(db_session, world):
+    meeting = attest_with_late_member(db_session, world)
 
-    assert "Ann Edvall" not in names(context(db_session, world, meeting, 4)["beslutande"])
-    assert "Ann Edvall" in names(context(db_session, world, meeting, 5)["beslutande"])
-    assert "Ann Edvall" not in names(context(db_session, world, meeting, 6)["beslutande"])
+    assert "Ann Edvall" not in list_names(
+        build_extract_context(db_session, world, meeting, 4)["beslutande"]
+    )
+    assert "Ann Edvall" in list_names(
+        build_extract_context(db_session, world, meeting, 5)["beslutande"]
+    )
+    assert "Ann Edvall" not in list_names(
+        build_extract_context(db_session, world, meeting, 6)["beslutande"]
+    )
 
 
-def test_an_extract_of_several_paragraphs_tells_at_which_somebody_took_part(db_session, world):
-    meeting = with_a_late_member(db_session, world)
+def test_multi_paragraph_extract_shows_each_participants_paragraphs(db_session, world):
+    meeting = attest_with_late_member(db_session, world)
 
-    rows = context(db_session, world, meeting, 4, 5, 6, 7)["beslutande"]
+    rows = build_extract_context(db_session, world, meeting, 4, 5, 6, 7)["beslutande"]
 
     spans = {row["namn"]: row["paragrafer"] for row in rows}
     assert spans["Ann Edvall"] == "§§ 5, 7"
@@ -76,11 +84,11 @@ def test_an_extract_of_several_paragraphs_tells_at_which_somebody_took_part(db_s
 
 
 def test_an_extract_holds_the_certification_the_signatures_and_the_notice(db_session, world, clock):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
     cycle.post_at_members(db_session, world, meeting)
     clock.move(days=2)
 
-    data = context(db_session, world, meeting, 5)
+    data = build_extract_context(db_session, world, meeting, 5)
 
     assert data["dnr"] == "2016/0002"
     assert data["paragrafspann"] == "§ 5"
@@ -95,10 +103,10 @@ def test_an_extract_holds_the_certification_the_signatures_and_the_notice(db_ses
     assert data["bestyrkande"]["roll"] == "förbundschef"
 
 
-def test_rule_att_an_extract_names_those_who_signed_its_paragraphs(db_session, world):
-    meeting = cycle.drafted(db_session, world)
-    fifth = cycle.facts(db_session, meeting).paragraphs[4]
-    chair = next(p for p in cycle.facts(db_session, meeting).attendees if p.chairs)
+def test_rule_att_extract_names_the_signers_of_its_paragraphs(db_session, world):
+    meeting = cycle.create_closed_meeting(db_session, world)
+    fifth = cycle.load_minutes_facts(db_session, meeting).paragraphs[4]
+    chair = next(p for p in cycle.load_minutes_facts(db_session, meeting).attendees if p.chairs)
     changes.recuse(
         db_session,
         actor=None,
@@ -111,36 +119,39 @@ def test_rule_att_an_extract_names_those_who_signed_its_paragraphs(db_session, w
     users = {user.person_id: user for user in (*cycle.signers(world), *world.board_users)}
     for signer in version.signers:
         cycle.sign(db_session, meeting, version, users[signer.person_id])
-    chaired, led = world.chair.person.name, "Ann Edvall"
+    chair_name, acting_chair_name = world.chair.person.name, "Ann Edvall"
 
     alone, before, both = (
-        context(db_session, world, meeting, *numbers) for numbers in ((5,), (4,), (4, 5))
+        build_extract_context(db_session, world, meeting, *numbers)
+        for numbers in ((5,), (4,), (4, 5))
     )
 
-    assert chaired not in names(alone["underskrifter"]) + names(alone["signatarer"])
-    assert led in names(alone["underskrifter"])
-    assert led not in names(before["underskrifter"]) + names(before["signatarer"])
+    assert chair_name not in list_names(alone["underskrifter"]) + list_names(alone["signatarer"])
+    assert acting_chair_name in list_names(alone["underskrifter"])
+    assert acting_chair_name not in list_names(before["underskrifter"]) + list_names(
+        before["signatarer"]
+    )
     spans = {row["namn"]: row["paragrafer"] for row in both["underskrifter"]}
-    assert (spans[chaired], spans[led]) == ("§ 4", "§ 5")
+    assert (spans[chair_name], spans[acting_chair_name]) == ("§ 4", "§ 5")
 
 
 def test_an_extract_of_paragraphs_from_several_cases_bears_the_meetings_number(db_session, world):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
 
-    assert context(db_session, world, meeting, 4)["dnr"] == "2016/0001"
+    assert build_extract_context(db_session, world, meeting, 4)["dnr"] == "2016/0001"
 
 
 def test_an_extract_is_kept_as_word_and_registered(db_session, world):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
 
-    made = services.make_extract(
+    extract = services.make_extract(
         db_session, actor=cycle.office(world), meeting=meeting, numbers=[5, 4, 5]
     )
     db_session.flush()
 
-    file = made.file_version
+    file = extract.file_version
     text = "\n".join(p.text for p in docx.Document(BytesIO(files.read_content(file))).paragraphs)
-    assert made.paragraphs == "§§ 4–5"
+    assert extract.paragraphs == "§§ 4–5"
     assert file.filename == "protokollsutdrag-2016-11-18-p4-5.docx"
     assert "Förlängning av tre insatser" in text
     assert "Förstudie om psykisk hälsa" not in text
@@ -156,7 +167,7 @@ def test_an_extract_is_kept_as_word_and_registered(db_session, world):
     ("numbers", "code"), [([], "extract.no_paragraphs"), ([99], "extract.unknown")]
 )
 def test_an_extract_needs_paragraphs_that_exist(db_session, world, numbers, code):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
 
     with pytest.raises(DomainError) as refused:
         services.make_extract(db_session, actor=None, meeting=meeting, numbers=numbers)
@@ -165,7 +176,7 @@ def test_an_extract_needs_paragraphs_that_exist(db_session, world, numbers, code
 
 
 def test_rule_o5_no_extract_is_taken_before_everybody_has_signed(db_session, world):
-    meeting, _ = cycle.frozen(db_session, world)
+    meeting, _ = cycle.create_frozen_minutes(db_session, world)
 
     with pytest.raises(DomainError) as refused:
         services.make_extract(db_session, actor=None, meeting=meeting, numbers=[1])
@@ -174,19 +185,19 @@ def test_rule_o5_no_extract_is_taken_before_everybody_has_signed(db_session, wor
 
 
 def test_the_command_line_makes_an_extract_of_one_paragraph_or_of_all(db_session, world):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
 
-    one = attestation.render_extract(db_session, meeting.held_on, 5)
-    every = attestation.render_extract(db_session, meeting.held_on, None)
+    single_extract = attestation.render_extract(db_session, meeting.held_on, 5)
+    full_extract = attestation.render_extract(db_session, meeting.held_on, None)
 
-    assert one.filename == "protokollsutdrag-2016-11-18-p5.docx"
-    assert every.filename == "protokollsutdrag-2016-11-18-p1-8.docx"
-    assert one.rendered.gaps == ()
+    assert single_extract.filename == "protokollsutdrag-2016-11-18-p5.docx"
+    assert full_extract.filename == "protokollsutdrag-2016-11-18-p1-8.docx"
+    assert single_extract.rendered.gaps == ()
     assert db_session.scalar(select(func.count(Extract.id))) == 0
 
 
 def test_the_command_line_refuses_an_extract_of_a_draft(db_session, world):
-    meeting = cycle.drafted(db_session, world)
+    meeting = cycle.create_closed_meeting(db_session, world)
 
     with pytest.raises(DomainError) as refused:
         attestation.render_extract(db_session, meeting.held_on, 5)
@@ -194,27 +205,25 @@ def test_the_command_line_refuses_an_extract_of_a_draft(db_session, world):
     assert refused.value.code == "extract.not_attested"
 
 
-def test_the_office_looks_at_an_extract_makes_it_and_gets_it_again(
-    db_session, world, client, sign_in
-):
-    cycle.attested(db_session, world)
+def test_office_previews_creates_and_downloads_an_extract(db_session, world, client, sign_in):
+    cycle.create_attested_minutes(db_session, world)
     sign_in(client, world.administrator)
 
-    look = client.get(f"{DAY}/utdrag/5")
-    made = client.post(f"{DAY}/utdrag", data={"numbers": ["5"]})
+    preview = client.get(f"{DAY}/utdrag/5")
+    response = client.post(f"{DAY}/utdrag", data={"numbers": ["5"]})
     page = client.get(f"{DAY}/utdrag")
-    kept = db_session.scalars(select(Extract)).one()
-    file = client.get(f"{DAY}/utdrag/fil/{kept.id}.docx")
+    extract = db_session.scalars(select(Extract)).one()
+    file = client.get(f"{DAY}/utdrag/fil/{extract.id}.docx")
 
-    assert look.heading == "Utdrag av § 5"
-    assert look.form(f"{DAY}/utdrag")["numbers"] == "5"
-    assert (made.status_code, made.location) == (303, f"{DAY}/utdrag")
+    assert preview.heading == "Utdrag av § 5"
+    assert preview.form(f"{DAY}/utdrag")["numbers"] == "5"
+    assert (response.status_code, response.location) == (303, f"{DAY}/utdrag")
     assert "§ 5 mån 21 nov 2016 kl. 14.00 Inga Stolt" in page.words
-    assert file.data == files.read_content(kept.file_version)
+    assert file.data == files.read_content(extract.file_version)
 
 
 def test_an_extract_without_paragraphs_is_refused_on_the_page(db_session, world, client, sign_in):
-    cycle.attested(db_session, world)
+    cycle.create_attested_minutes(db_session, world)
     sign_in(client, world.administrator)
 
     page = client.post(f"{DAY}/utdrag", data={})
@@ -226,20 +235,20 @@ def test_an_extract_without_paragraphs_is_refused_on_the_page(db_session, world,
 def test_another_meetings_extract_and_an_unknown_paragraph_are_not_found(
     db_session, world, client, sign_in
 ):
-    meeting, _ = cycle.attested(db_session, world)
-    cycle.attested(db_session, world, date(2016, 12, 9))
-    made = services.make_extract(db_session, actor=None, meeting=meeting, numbers=[1])
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    cycle.create_attested_minutes(db_session, world, date(2016, 12, 9))
+    extract = services.make_extract(db_session, actor=None, meeting=meeting, numbers=[1])
     db_session.flush()
     sign_in(client, world.director)
 
-    assert client.get(f"{DAY}/utdrag/fil/{made.id}.docx").status_code == 200
-    assert client.get(f"/sammantraden/2016-12-09/utdrag/fil/{made.id}.docx").status_code == 404
+    assert client.get(f"{DAY}/utdrag/fil/{extract.id}.docx").status_code == 200
+    assert client.get(f"/sammantraden/2016-12-09/utdrag/fil/{extract.id}.docx").status_code == 404
     assert client.get(f"{DAY}/utdrag/99").status_code == 404
 
 
 @pytest.mark.parametrize("role", [Role.CHAIR, Role.REGULAR, Role.AUDITOR, Role.MEMBER])
 def test_only_the_office_takes_extracts(db_session, world, client, sign_in, role):
-    cycle.attested(db_session, world)
+    cycle.create_attested_minutes(db_session, world)
     users = {
         Role.CHAIR: world.chair,
         Role.REGULAR: world.board_users[2],
@@ -254,7 +263,7 @@ def test_only_the_office_takes_extracts(db_session, world, client, sign_in, role
 
 
 def test_rule_o5_the_extracts_of_a_draft_are_not_found(db_session, world, client, sign_in):
-    cycle.frozen(db_session, world)
+    cycle.create_frozen_minutes(db_session, world)
     sign_in(client, world.director)
 
     assert client.get(f"{DAY}/utdrag").status_code == 404

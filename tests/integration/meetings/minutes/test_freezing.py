@@ -25,43 +25,45 @@ from app.meetings.minutes.services.session import open_meeting, set_duties
 from tests.factories import cycle
 
 
-def numbers(session, meeting):
-    return [row.number for row in cycle.facts(session, meeting).paragraphs]
+def list_paragraph_numbers(session, meeting):
+    return [row.number for row in cycle.load_minutes_facts(session, meeting).paragraphs]
 
 
 def test_rule_num_the_paragraphs_get_numbers_when_the_minutes_are_frozen(db_session, world):
-    meeting = cycle.drafted(db_session, world)
+    meeting = cycle.create_closed_meeting(db_session, world)
     stored = select(Paragraph.number).where(Paragraph.meeting_id == meeting.id)
     assert set(db_session.scalars(stored)) == {None}
 
     freezing_services.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
 
-    assert numbers(db_session, meeting) == list(range(1, 9))
-    assert all(row.numbered for row in cycle.facts(db_session, meeting).paragraphs)
+    assert list_paragraph_numbers(db_session, meeting) == list(range(1, 9))
+    assert all(row.numbered for row in cycle.load_minutes_facts(db_session, meeting).paragraphs)
 
 
-def test_rule_num_the_series_goes_on_through_the_year_and_begins_anew_with_the_next(
-    db_session, world
-):
-    first, _ = cycle.frozen(db_session, world, date(2016, 9, 8))
-    second, _ = cycle.frozen(db_session, world, date(2016, 10, 18))
-    third, _ = cycle.frozen(db_session, world, date(2017, 2, 24))
+def test_rule_num_numbering_continues_through_the_year_and_restarts_the_next(db_session, world):
+    first, _ = cycle.create_frozen_minutes(db_session, world, date(2016, 9, 8))
+    second, _ = cycle.create_frozen_minutes(db_session, world, date(2016, 10, 18))
+    third, _ = cycle.create_frozen_minutes(db_session, world, date(2017, 2, 24))
 
-    assert numbers(db_session, first) == list(range(1, 9))
-    assert numbers(db_session, second) == list(range(9, 17))
-    assert numbers(db_session, third) == list(range(1, 9))
+    assert list_paragraph_numbers(db_session, first) == list(range(1, 9))
+    assert list_paragraph_numbers(db_session, second) == list(range(9, 17))
+    assert list_paragraph_numbers(db_session, third) == list(range(1, 9))
 
 
 def test_freezing_keeps_the_document_its_sha256_its_data_and_who_signs(db_session, world):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     db_session.commit()
 
-    kept = queries.find_current_version(db_session, meeting.id)
-    content = files.read_content(kept.file_version)
-    assert kept.id == version.id
-    assert hashlib.sha256(content).hexdigest() == kept.sha256 == kept.file_version.sha256
-    assert kept.file_version.data["paragrafspann"] == "§§ 1–8"
-    assert [(s.name, s.role) for s in kept.signers] == [
+    stored_version = queries.find_current_version(db_session, meeting.id)
+    content = files.read_content(stored_version.file_version)
+    assert stored_version.id == version.id
+    assert (
+        hashlib.sha256(content).hexdigest()
+        == stored_version.sha256
+        == stored_version.file_version.sha256
+    )
+    assert stored_version.file_version.data["paragrafspann"] == "§§ 1–8"
+    assert [(s.name, s.role) for s in stored_version.signers] == [
         ("Bo Almqvist", SignerRole.CHAIR),
         ("Maj Lindell", SignerRole.SECRETARY),
         ("Kent Arvidsson", SignerRole.ATTESTER),
@@ -69,8 +71,8 @@ def test_freezing_keeps_the_document_its_sha256_its_data_and_who_signs(db_sessio
     assert meeting.state is MeetingState.FROZEN
 
 
-def test_freezing_is_registered_and_stands_in_the_meetings_story(db_session, world):
-    meeting, version = cycle.frozen(db_session, world)
+def test_freezing_is_registered_and_logged(db_session, world):
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     db_session.flush()
 
     record = db_session.scalars(select(Record).where(Record.content.contains("låst"))).one()
@@ -81,21 +83,19 @@ def test_freezing_is_registered_and_stands_in_the_meetings_story(db_session, wor
 
 
 def test_freezing_again_changes_nothing(db_session, world):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
 
     again = freezing_services.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
 
     assert again.id == version.id
     assert db_session.scalars(select(MinutesVersion)).all() == [version]
-    assert numbers(db_session, meeting) == list(range(1, 9))
+    assert list_paragraph_numbers(db_session, meeting) == list(range(1, 9))
 
 
-def test_rule_k6_everything_that_is_missing_is_said_at_once_and_nothing_is_frozen(
-    db_session, world
-):
-    meeting = cycle.drafted(db_session, world)
+def test_rule_k6_incomplete_minutes_are_refused_with_all_reasons(db_session, world):
+    meeting = cycle.create_closed_meeting(db_session, world)
     actor = cycle.office(world)
-    rows = {p.person_id: p.id for p in cycle.facts(db_session, meeting).attendees}
+    rows = {p.person_id: p.id for p in cycle.load_minutes_facts(db_session, meeting).attendees}
     set_duties(
         db_session,
         actor=actor,
@@ -104,7 +104,7 @@ def test_rule_k6_everything_that_is_missing_is_said_at_once_and_nothing_is_froze
         secretary_id=rows[world.director.person_id],
         attester_ids=[],
     )
-    fifth = cycle.facts(db_session, meeting).paragraphs[4]
+    fifth = cycle.load_minutes_facts(db_session, meeting).paragraphs[4]
     writing.save_paragraph(
         db_session,
         actor=actor,
@@ -129,10 +129,12 @@ def test_rule_k6_everything_that_is_missing_is_said_at_once_and_nothing_is_froze
 
 
 def test_nobody_freezes_a_text_that_has_changed_since_it_was_read(db_session, world):
-    meeting = cycle.drafted(db_session, world)
+    meeting = cycle.create_closed_meeting(db_session, world)
     actor = cycle.office(world)
-    read = freezing_services.compute_fingerprint(db_session, cycle.facts(db_session, meeting))
-    first = cycle.facts(db_session, meeting).paragraphs[0]
+    stale_fingerprint = freezing_services.compute_fingerprint(
+        db_session, cycle.load_minutes_facts(db_session, meeting)
+    )
+    first = cycle.load_minutes_facts(db_session, meeting).paragraphs[0]
     writing.save_paragraph(
         db_session,
         actor=actor,
@@ -144,18 +146,22 @@ def test_nobody_freezes_a_text_that_has_changed_since_it_was_read(db_session, wo
     )
 
     with pytest.raises(DomainError) as refused:
-        freezing_services.freeze_minutes(db_session, actor=actor, meeting=meeting, version=read)
+        freezing_services.freeze_minutes(
+            db_session, actor=actor, meeting=meeting, version=stale_fingerprint
+        )
     assert refused.value.code == "freeze.changed"
 
-    seen = freezing_services.compute_fingerprint(db_session, cycle.facts(db_session, meeting))
+    current_fingerprint = freezing_services.compute_fingerprint(
+        db_session, cycle.load_minutes_facts(db_session, meeting)
+    )
     frozen = freezing_services.freeze_minutes(
-        db_session, actor=actor, meeting=meeting, version=seen
+        db_session, actor=actor, meeting=meeting, version=current_fingerprint
     )
     assert frozen.number == 1
 
 
 def test_minutes_of_a_meeting_that_is_not_closed_cannot_be_frozen(db_session, world):
-    meeting = cycle.summoned(db_session, world)
+    meeting = cycle.create_summoned_meeting(db_session, world)
     open_meeting(db_session, actor=cycle.office(world), meeting=meeting)
 
     with pytest.raises(DomainError) as refused:
@@ -167,7 +173,7 @@ def test_minutes_of_a_meeting_that_is_not_closed_cannot_be_frozen(db_session, wo
 def test_rule_unl_unlocking_voids_the_version_and_the_signatures_and_keeps_the_numbers(
     db_session, world
 ):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     cycle.sign(db_session, meeting, version, world.chair)
     actor = cycle.office(world)
 
@@ -177,7 +183,7 @@ def test_rule_unl_unlocking_voids_the_version_and_the_signatures_and_keeps_the_n
     assert meeting.state is MeetingState.MINUTES_DRAFTING
     assert queries.find_current_version(db_session, meeting.id) is None
     assert version.void_reason == "Fel datum i § 5"
-    assert numbers(db_session, meeting) == list(range(1, 9))
+    assert list_paragraph_numbers(db_session, meeting) == list(range(1, 9))
     assert audit_log.list_state_changes(db_session, meeting)[-1].note == "Fel datum i § 5"
     assert len(db_session.scalars(select(Attestation)).all()) == 1
 
@@ -185,14 +191,14 @@ def test_rule_unl_unlocking_voids_the_version_and_the_signatures_and_keeps_the_n
     assert again.number == 2
     assert queries.find_current_version(db_session, meeting.id).attestations == []
     assert again.file_version.document_id == version.file_version.document_id
-    assert [one.number for one in queries.list_voided_versions(db_session, meeting.id)] == [1]
+    assert [voided.number for voided in queries.list_voided_versions(db_session, meeting.id)] == [1]
 
 
 def test_rule_num_a_paragraph_added_after_unlocking_comes_last_with_the_next_number(
     db_session, world
 ):
-    meeting, _ = cycle.frozen(db_session, world)
-    other, _ = cycle.frozen(db_session, world, date(2016, 12, 9))
+    meeting, _ = cycle.create_frozen_minutes(db_session, world)
+    other, _ = cycle.create_frozen_minutes(db_session, world, date(2016, 12, 9))
     actor = cycle.office(world)
     services.unlock_minutes(db_session, actor=actor, meeting=meeting, reason="En paragraf saknas")
     added = writing.add_paragraph(
@@ -210,33 +216,33 @@ def test_rule_num_a_paragraph_added_after_unlocking_comes_last_with_the_next_num
 
     version = freezing_services.freeze_minutes(db_session, actor=actor, meeting=meeting)
 
-    assert numbers(db_session, other) == list(range(9, 17))
-    assert numbers(db_session, meeting) == [*range(1, 9), 17]
+    assert list_paragraph_numbers(db_session, other) == list(range(9, 17))
+    assert list_paragraph_numbers(db_session, meeting) == [*range(1, 9), 17]
     assert version.file_version.data["paragrafspann"] == "§§ 1–8, 17"
 
 
 @pytest.mark.both_databases
 def test_nobody_writes_into_minutes_that_are_being_frozen(app, db_session, world):
-    meeting = cycle.drafted(db_session, world)
-    first = cycle.facts(db_session, meeting).paragraphs[0]
+    meeting = cycle.create_closed_meeting(db_session, world)
+    first = cycle.load_minutes_facts(db_session, meeting).paragraphs[0]
     db_session.commit()
     freezing, refused = threading.Event(), []
 
     def freeze():
-        with app.app_context(), db.new_session() as own, db.committing(own):
+        with app.app_context(), db.new_session() as thread_session, db.committing(thread_session):
             freezing_services.freeze_minutes(
-                own, actor=None, meeting=own.get_one(Meeting, meeting.id)
+                thread_session, actor=None, meeting=thread_session.get_one(Meeting, meeting.id)
             )
             freezing.set()
             time_module.sleep(0.2)
 
     def write():
         freezing.wait()
-        with app.app_context(), db.new_session() as own:
-            stale = own.get_one(Meeting, meeting.id)
+        with app.app_context(), db.new_session() as thread_session:
+            stale = thread_session.get_one(Meeting, meeting.id)
             try:
                 writing.save_paragraph(
-                    own,
+                    thread_session,
                     actor=None,
                     meeting=stale,
                     paragraph_id=first.id,
@@ -259,7 +265,7 @@ def test_nobody_writes_into_minutes_that_are_being_frozen(app, db_session, world
     ("reason", "code"), [("", "unlock.no_reason"), ("   ", "unlock.no_reason")]
 )
 def test_rule_unl_unlocking_needs_a_reason(db_session, world, reason, code):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
 
     with pytest.raises(DomainError) as refused:
         services.unlock_minutes(db_session, actor=None, meeting=meeting, reason=reason)
@@ -269,7 +275,7 @@ def test_rule_unl_unlocking_needs_a_reason(db_session, world, reason, code):
 
 
 def test_rule_unl_after_everybody_has_signed_nothing_is_unlocked(db_session, world):
-    meeting, version = cycle.attested(db_session, world)
+    meeting, version = cycle.create_attested_minutes(db_session, world)
 
     with pytest.raises(DomainError) as refused:
         services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Ångrar mig")
@@ -279,7 +285,7 @@ def test_rule_unl_after_everybody_has_signed_nothing_is_unlocked(db_session, wor
 
 
 def test_rule_unl_a_draft_cannot_be_unlocked(db_session, world):
-    meeting = cycle.drafted(db_session, world)
+    meeting = cycle.create_closed_meeting(db_session, world)
 
     with pytest.raises(DomainError) as refused:
         services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Varför inte")
@@ -288,7 +294,7 @@ def test_rule_unl_a_draft_cannot_be_unlocked(db_session, world):
 
 
 def test_the_document_is_the_same_bytes_when_it_is_made_twice(db_session, world):
-    meeting = cycle.drafted(db_session, world)
+    meeting = cycle.create_closed_meeting(db_session, world)
 
     first = freezing_services.render_minutes(db_session, meeting.held_on, None)
     second = freezing_services.render_minutes(db_session, meeting.held_on, None)
@@ -299,17 +305,22 @@ def test_the_document_is_the_same_bytes_when_it_is_made_twice(db_session, world)
 
 
 def test_the_command_line_gives_the_frozen_bytes(db_session, world):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
 
-    made = freezing_services.render_minutes(db_session, meeting.held_on, None)
+    document = freezing_services.render_minutes(db_session, meeting.held_on, None)
 
-    assert (made.filename, made.rendered.sha256) == ("protokoll-2016-11-18.docx", version.sha256)
+    assert (document.filename, document.rendered.sha256) == (
+        "protokoll-2016-11-18.docx",
+        version.sha256,
+    )
 
 
-def test_the_frozen_data_tells_presence_and_a_decision_that_became_another(db_session, world):
-    meeting = cycle.drafted(db_session, world)
+def test_frozen_data_records_presence_and_a_decision_that_differs_from_the_proposal(
+    db_session, world
+):
+    meeting = cycle.create_closed_meeting(db_session, world)
     actor = cycle.office(world)
-    rows = cycle.facts(db_session, meeting)
+    rows = cycle.load_minutes_facts(db_session, meeting)
     vice = next(p for p in rows.attendees if p.person_id == world.vice_chair.person_id)
     changes.add_change(
         db_session,
@@ -339,14 +350,16 @@ def test_the_frozen_data_tells_presence_and_a_decision_that_became_another(db_se
 
     late = next(p for p in data["beslutande"] if p["namn"] == "Ann Edvall")
     assert late["paragrafer"] == "§§ 5–8"
-    told = data["paragrafer"][4]
-    assert told["narvaro"] == ["Ann Edvall anländer kl. 10.15, före § 5."]
-    assert told["bakgrund"] == [
+    paragraph_data = data["paragrafer"][4]
+    assert paragraph_data["narvaro"] == ["Ann Edvall anländer kl. 10.15, före § 5."]
+    assert paragraph_data["bakgrund"] == [
         {"stycke": "Tre insatser behöver mer tid."},
         {"punkt": "En"},
         {"punkt": "Två"},
     ]
-    assert told["forslag"] == ["förlänga insatsen Aktivitetscoach till och med den 31 mars 2017"]
-    assert told["forslag_inledning"] == "Samordningsförbundet föreslås besluta"
-    assert told["expedieras"] == ["Insatsägarna", "LSG"]
+    assert paragraph_data["forslag"] == [
+        "förlänga insatsen Aktivitetscoach till och med den 31 mars 2017"
+    ]
+    assert paragraph_data["forslag_inledning"] == "Samordningsförbundet föreslås besluta"
+    assert paragraph_data["expedieras"] == ["Insatsägarna", "LSG"]
     assert data["paragrafer"][3]["forslag"] == []

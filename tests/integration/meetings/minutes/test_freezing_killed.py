@@ -43,13 +43,13 @@ def attest(session, meeting, actor):
     )
 
 
-def act_and_die(settings, meeting_id, words, act, *arguments):
+def run_until_killed(settings, meeting_id, sql_prefix, act, *arguments):
     """Run ``act`` like a request and SIGKILL the process at the matching SQL statement."""
     clock.start_from(cycle.AFTERNOON)
     app = create_app(settings)
 
     def die_at(statement):
-        if statement.startswith(words):
+        if statement.startswith(sql_prefix):
             os.kill(os.getpid(), signal.SIGKILL)
 
     engine = app.extensions["engine"]
@@ -59,12 +59,14 @@ def act_and_die(settings, meeting_id, words, act, *arguments):
         act(session, session.get_one(Meeting, meeting_id), *arguments)
 
 
-def kill_in(app, meeting, words, *act):
-    done = processes.run(act_and_die, app.extensions["settings"], meeting.id, words, *act)
-    assert done.returncode == -signal.SIGKILL, done.stdout + done.stderr
+def run_and_assert_killed(app, meeting, sql_prefix, *act):
+    process = processes.run(
+        run_until_killed, app.extensions["settings"], meeting.id, sql_prefix, *act
+    )
+    assert process.returncode == -signal.SIGKILL, process.stdout + process.stderr
 
 
-def counts(session):
+def snapshot_counts(session):
     tables = (FileVersion, MinutesVersion, Signer, Attestation, Record, Posting)
     rows = [session.scalar(select(func.count()).select_from(table)) for table in tables]
     numbers = session.scalar(select(func.count(Paragraph.id)).where(Paragraph.number.is_not(None)))
@@ -76,23 +78,25 @@ def counts(session):
 @pytest.mark.parametrize(
     "words", ["UPDATE paragraph", "INSERT INTO minutes_version", "UPDATE meeting", "COMMIT"]
 )
-def test_rule_num_a_kill_during_freezing_leaves_nothing_and_freezing_again_is_whole(
+def test_rule_num_kill_during_freezing_leaves_nothing_and_a_retry_succeeds(
     app, db_session, world, words
 ):
-    meeting = cycle.drafted(db_session, world)
+    meeting = cycle.create_closed_meeting(db_session, world)
     db_session.commit()
-    before = counts(db_session)
+    before = snapshot_counts(db_session)
     db_session.commit()
 
-    kill_in(app, meeting, words, freeze)
+    run_and_assert_killed(app, meeting, words, freeze)
 
     db_session.expire_all()
-    assert counts(db_session) == before
+    assert snapshot_counts(db_session) == before
     assert db_session.get_one(Meeting, meeting.id).state is MeetingState.MINUTES_DRAFTING
 
     version = freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
     db_session.commit()
-    assert [row.number for row in cycle.facts(db_session, meeting).paragraphs] == [*range(1, 9)]
+    assert [row.number for row in cycle.load_minutes_facts(db_session, meeting).paragraphs] == [
+        *range(1, 9)
+    ]
     assert (version.number, len(version.signers)) == (1, 3)
 
 
@@ -101,18 +105,18 @@ def test_rule_num_a_kill_during_freezing_leaves_nothing_and_freezing_again_is_wh
 def test_a_kill_during_the_last_signature_leaves_no_signature_no_notice_and_no_decision(
     app, db_session, world, words
 ):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     *first, last = cycle.signers(world)
     for user in first:
         cycle.sign(db_session, meeting, version, user)
     db_session.commit()
-    before = counts(db_session)
+    before = snapshot_counts(db_session)
     db_session.commit()
 
-    kill_in(app, meeting, words, attest, Actor(last.id, last.person_id, "Sist"))
+    run_and_assert_killed(app, meeting, words, attest, Actor(last.id, last.person_id, "Sist"))
 
     db_session.expire_all()
-    assert counts(db_session) == before
+    assert snapshot_counts(db_session) == before
     assert db_session.get_one(Meeting, meeting.id).state is MeetingState.FROZEN
 
     cycle.sign(db_session, meeting, version, last)

@@ -19,18 +19,18 @@ from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.services import freezing
 from tests.factories import hard_meeting as hard
 from tests.factories import people
-from tests.integration.meetings.minutes.exchange_help import emptied
+from tests.integration.meetings.minutes.exchange_help import reset_database
 
 FILE = Path(__file__).parents[3] / "data" / "hard_meeting.json"
 RELEASE_2 = FILE.with_name("hard_meeting_release_2.json")
 AFTER = "2017-02-27T13:00"
-SAID = hard.said()
+EXPECTED_LINES = hard.read_expected_text()
 
 
 @pytest.fixture
 def play(db_session, clock):
     clock.stop(AFTER)
-    return hard.played(db_session, people.create_world(db_session))
+    return hard.play_meeting(db_session, people.create_world(db_session))
 
 
 @pytest.fixture
@@ -38,9 +38,9 @@ def imported(app, db_session, shared_database, clock, file) -> tuple[Session, Mi
     """The file of the same meeting, read into an association that has only bodies and members."""
     clock.stop(AFTER)
     people.create_world(db_session)
-    session = emptied(app, db_session, shared_database)
+    session = reset_database(app, db_session, shared_database)
     people.create_association(session)
-    hard.settle_seats(session)
+    hard.set_board_seats(session)
     exchange.import_meeting(session, actor=None, content=file.read_bytes())
     session.commit()
     return session, queries.load_minutes(
@@ -48,98 +48,109 @@ def imported(app, db_session, shared_database, clock, file) -> tuple[Session, Mi
     )
 
 
-def said(session: Any, facts: MinutesFacts) -> dict[str, list[str]]:
+def map_lines_by_heading(session: Any, facts: MinutesFacts) -> dict[str, list[str]]:
     """Return each §'s lines of text in the minutes, keyed by its heading."""
     context = build_minutes_context(facts, organisation.get_association(session))
-    return {str(one["rubrik"]): list(_lines(one)) for one in context["paragrafer"]}
+    return {
+        str(paragraph["rubrik"]): list(_iter_lines(paragraph))
+        for paragraph in context["paragrafer"]
+    }
 
 
-def _lines(value: Any) -> Any:
-    if isinstance(value, str):
-        yield from value.splitlines()
-    elif isinstance(value, dict):
-        for one in value.values():
-            yield from _lines(one)
-    elif isinstance(value, list):
-        for one in value:
-            yield from _lines(one)
+def _iter_lines(node: Any) -> Any:
+    if isinstance(node, str):
+        yield from node.splitlines()
+    elif isinstance(node, dict):
+        for child in node.values():
+            yield from _iter_lines(child)
+    elif isinstance(node, list):
+        for child in node:
+            yield from _iter_lines(child)
 
 
 def test_the_minutes_say_what_happened(db_session, play):
-    told = said(db_session, play.facts)
+    lines_by_heading = map_lines_by_heading(db_session, play.facts)
 
-    for heading in SAID:
-        found = told[heading]
-        assert [line for line in SAID[heading] if line not in found] == [], heading
+    for heading in EXPECTED_LINES:
+        actual_lines = lines_by_heading[heading]
+        assert [line for line in EXPECTED_LINES[heading] if line not in actual_lines] == [], heading
 
 
-def test_word_says_it_all(db_session, play):
-    made = freezing.render_minutes(db_session, hard.HELD, None)
+def test_word_document_contains_every_expected_line(db_session, play):
+    minutes_file = freezing.render_minutes(db_session, hard.HELD, None)
 
-    document = docx.Document(BytesIO(made.rendered.content))
+    document = docx.Document(BytesIO(minutes_file.rendered.content))
     cells = [cell.text for table in document.tables for row in table.rows for cell in row.cells]
     words = {paragraph.text for paragraph in document.paragraphs} | set(cells)
     missing = [
         line
-        for lines in SAID.values()
+        for lines in EXPECTED_LINES.values()
         for line in lines
-        if not any(line in found for found in words)
+        if not any(line in text for text in words)
     ]
     assert missing == []
     assert {"Ja", "Nej", "Avstår", "2 röster"} <= set(cells)
-    assert made.rendered.gaps == ()
+    assert minutes_file.rendered.gaps == ()
 
 
-def test_nothing_is_left_out_and_all_who_led_or_wrote_sign(db_session, play):
-    stopping = [
-        one
-        for one in freezing.list_freezing_problems(db_session, play.facts)
-        if one.weight == "error"
+def test_minutes_are_complete_and_every_chair_and_secretary_signs(db_session, play):
+    errors = [
+        problem
+        for problem in freezing.list_freezing_problems(db_session, play.facts)
+        if problem.weight == "error"
     ]
-    assert stopping == []
+    assert errors == []
 
     play.do(freezing.freeze_minutes)
 
     context = build_minutes_context(play.facts, organisation.get_association(db_session))
-    assert [(one["namn"], one["roll"], one["paragrafer"]) for one in context["underskrifter"]] == [
+    assert [
+        (signer["namn"], signer["roll"], signer["paragrafer"])
+        for signer in context["underskrifter"]
+    ] == [
         ("Bo Almqvist", "ordförande", "§§ 1–8, 10–12"),
         ("Maj Lindell", "sekreterare", ""),
         ("Ann Edvall", "justerare", ""),
         ("Kent Arvidsson", "justerare", "§§ 1–4, 6–12"),
     ]
-    assert [one.number for one in play.facts.paragraphs] == list(range(1, 13))
+    assert [paragraph.number for paragraph in play.facts.paragraphs] == list(range(1, 13))
 
 
-def test_the_file_holds_the_same_meeting(db_session, play):
+def test_export_matches_the_stored_file(db_session, play):
     """``flask meeting export`` wrote the file; what the minutes say has not changed since."""
-    told = said(db_session, play.facts)
+    lines_by_heading = map_lines_by_heading(db_session, play.facts)
     document = json.loads(exchange.export_meeting(db_session, hard.HELD))
-    kept = json.loads(FILE.read_bytes())
+    stored_document = json.loads(FILE.read_bytes())
 
     for part in ("agenda", "attendance", "minutes", "paragraphs", "people"):
-        assert document[part] == kept[part], part
-    assert set(told) >= set(SAID)
+        assert document[part] == stored_document[part], part
+    assert set(lines_by_heading) >= set(EXPECTED_LINES)
 
 
 @pytest.mark.parametrize("file", [FILE], ids=["today"])
-def test_the_file_says_the_same_where_it_is_read(imported):
-    found = said(*imported)
+def test_imported_file_gives_the_expected_minutes(imported):
+    lines_by_heading = map_lines_by_heading(*imported)
 
-    for heading, lines in SAID.items():
-        assert [line for line in lines if line not in found[heading]] == []
+    for heading, lines in EXPECTED_LINES.items():
+        assert [line for line in lines if line not in lines_by_heading[heading]] == []
 
 
 @pytest.mark.parametrize("file", [FILE, RELEASE_2], ids=["today", "release 2"])
-def test_the_file_comes_out_as_it_went_in(imported, file):
+def test_imported_file_exports_identically(imported, file):
     session, _ = imported
 
     assert exchange.export_meeting(session, hard.HELD) == file.read_bytes()
 
 
 @pytest.mark.parametrize("file", [RELEASE_2], ids=["release 2"])
-def test_a_file_without_options_prints_its_words_and_asks_what_they_were_about(imported):
-    printed = said(*imported)
-    missing = [line for heading in SAID for line in SAID[heading] if line not in printed[heading]]
+def test_legacy_file_without_options_keeps_its_text_and_blocks_freezing(imported):
+    printed = map_lines_by_heading(*imported)
+    missing = [
+        line
+        for heading in EXPECTED_LINES
+        for line in EXPECTED_LINES[heading]
+        if line not in printed[heading]
+    ]
     application = printed["Ansökan om Växthuset"]
 
     # The winning side of a ballot is quoted, and that rejection was typed by hand.
@@ -155,7 +166,9 @@ def test_a_file_without_options_prints_its_words_and_asks_what_they_were_about(i
     assert (
         "avslå ansökan med motiveringen att insatsen inte bygger på ett gemensamt behov"
     ) in application
-    stopping = [
-        each.code for each in freezing.list_freezing_problems(*imported) if each.weight == "error"
+    error_codes = [
+        problem.code
+        for problem in freezing.list_freezing_problems(*imported)
+        if problem.weight == "error"
     ]
-    assert stopping.count("freeze.question_unknown") == 6
+    assert error_codes.count("freeze.question_unknown") == 6

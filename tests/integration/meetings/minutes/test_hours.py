@@ -26,42 +26,44 @@ def office(as_user, world, clock):
 
 
 @pytest.fixture
-def at(as_user, world, clock):
+def office_at(as_user, world, clock):
     """Return a function that sets the clock and gives the director's browser."""
 
-    def go(moment):
+    def sign_in_at(moment):
         clock.stop(moment)
         return as_user(world.director)
 
-    return go
+    return sign_in_at
 
 
-def planned(office, session, **values):
-    answer = office.post("/sammantraden/nytt", data=NEW | values)
-    assert answer.status_code == 303
+def plan_meeting(office, session, **values):
+    response = office.post("/sammantraden/nytt", data=NEW | values)
+    assert response.status_code == 303
     return agenda_queries.get_meeting_on(session, date(2017, 2, 24))
 
 
-def opened(office, session, world, meeting):
+def summon_and_open(office, session, world, meeting):
     make.send_summons(session, world, meeting)
     session.commit()
     office.post(f"{PAGE}/narvaro/oppna", data={"opened_at": f"{meeting.starts_at:%H.%M}"})
 
 
-def document(office):
+def read_minutes_text(office):
     content = office.get(f"{PAGE}/protokoll.docx").data
-    read = docx.Document(BytesIO(content))
-    cells = [cell.text for table in read.tables for row in table.rows for cell in row.cells]
-    return "\n".join([*cells, *(one.text for one in read.paragraphs)])
+    word_document = docx.Document(BytesIO(content))
+    cells = [
+        cell.text for table in word_document.tables for row in table.rows for cell in row.cells
+    ]
+    return "\n".join([*cells, *(paragraph.text for paragraph in word_document.paragraphs)])
 
 
-def test_a_meeting_past_midnight(office, db_session, world, outbox, at):
-    meeting = planned(office, db_session, starts_at="18.00", ends_at="01.30")
+def test_a_meeting_past_midnight(office, db_session, world, outbox, office_at):
+    meeting = plan_meeting(office, db_session, starts_at="18.00", ends_at="01.30")
     assert meeting.ends_on == date(2017, 2, 25)
     assert "kl. 18.00–01.30 nästa dag" in office.get(PAGE).words
     assert office.get(f"{PAGE}/andra").form()["ends_on"] == ""
 
-    opened(office, db_session, world, meeting)
+    summon_and_open(office, db_session, world, meeting)
     event = next(iter(Calendar.from_ical(outbox()[-1].calendar).walk("VEVENT")))
     assert event["dtend"].dt.isoformat() == "2017-02-25T01:30:00+01:00"
     first = queries.load_minutes(db_session, meeting.id).at(1).id
@@ -74,20 +76,20 @@ def test_a_meeting_past_midnight(office, db_session, world, outbox, at):
         ends_at=time(0, 10),
     )
     db_session.commit()
-    office = at("2017-02-25T01:15")
+    office = office_at("2017-02-25T01:15")
     office.post(f"{PAGE}/narvaro/avsluta", data={"closed_at": "01.10"})
 
-    text = document(office)
+    text = read_minutes_text(office)
     assert "kl. 18.00–01.10 nästa dag" in text
     assert "avslutar sammanträdet kl. 01.10" in text
 
 
-def test_a_meeting_of_two_days(office, db_session, world, at):
-    meeting = planned(
+def test_a_meeting_of_two_days(office, db_session, world, office_at):
+    meeting = plan_meeting(
         office, db_session, starts_at="10.00", ends_at="15.00", ends_on="25 februari 2017"
     )
-    opened(office, db_session, world, meeting)
-    office = at("2017-02-25T15:20")
+    summon_and_open(office, db_session, world, meeting)
+    office = office_at("2017-02-25T15:20")
     assert office.get(f"{PAGE}/narvaro/avsluta").form()["closed_on"] == "2017-02-25"
     first = queries.load_minutes(db_session, meeting.id).at(1).id
     adjourn(
@@ -101,7 +103,7 @@ def test_a_meeting_of_two_days(office, db_session, world, at):
     db_session.commit()
     office.post(f"{PAGE}/narvaro/avsluta", data={"closed_at": "15.10", "closed_on": "2017-02-25"})
 
-    text = document(office)
+    text = read_minutes_text(office)
     assert "den 24 februari kl. 10.00–16.00 och den 25 februari kl. 09.00–15.10" in text
     assert "avslutar sammanträdet den 25 februari 2017 kl. 15.10." in text
     written = exchange.export_meeting(db_session, date(2017, 2, 24))
@@ -113,8 +115,8 @@ def test_a_meeting_of_two_days(office, db_session, world, at):
     assert writing.map_unfinished_minutes(db_session) == {date(2017, 2, 24): date(2017, 2, 25)}
 
 
-def test_a_meeting_of_two_days_is_moved_as_long_as_it_was(office, db_session):
-    planned(office, db_session, starts_at="10.00", ends_at="15.00", ends_on="2017-02-25")
+def test_moving_a_two_day_meeting_keeps_its_length(office, db_session):
+    plan_meeting(office, db_session, starts_at="10.00", ends_at="15.00", ends_on="2017-02-25")
     form = office.get(f"{PAGE}/andra").form()
 
     office.post(f"{PAGE}/andra", data=form | {"held_on": "2017-03-03"})
@@ -123,11 +125,11 @@ def test_a_meeting_of_two_days_is_moved_as_long_as_it_was(office, db_session):
     assert moved.ends_on == date(2017, 3, 4)
 
 
-def test_nobody_closes_a_meeting_at_a_time_that_has_not_come(office, db_session, world, at):
-    meeting = planned(office, db_session, starts_at="09.00", ends_at="15.00", ends_on="")
-    opened(office, db_session, world, meeting)
+def test_meeting_cannot_be_closed_at_a_future_time(office, db_session, world, office_at):
+    meeting = plan_meeting(office, db_session, starts_at="09.00", ends_at="15.00", ends_on="")
+    summon_and_open(office, db_session, world, meeting)
     page = f"{PAGE}/narvaro/avsluta"
-    office = at("2017-02-24T11:30")
+    office = office_at("2017-02-24T11:30")
     assert office.get(page).form()["closed_at"] == "11.30"
 
     early = office.post(page, data={"closed_at": "11.31"})
@@ -136,8 +138,10 @@ def test_nobody_closes_a_meeting_at_a_time_that_has_not_come(office, db_session,
     assert office.post(page, data={"closed_at": "11.30"}).status_code == 303
 
 
-def test_one_that_went_past_its_planned_end_is_offered_that_end(office, db_session, world, at):
-    meeting = planned(office, db_session, starts_at="09.00", ends_at="15.00", ends_on="")
-    opened(office, db_session, world, meeting)
-    office = at("2017-02-24T15:20")
+def test_closing_time_defaults_to_the_planned_end_once_it_has_passed(
+    office, db_session, world, office_at
+):
+    meeting = plan_meeting(office, db_session, starts_at="09.00", ends_at="15.00", ends_on="")
+    summon_and_open(office, db_session, world, meeting)
+    office = office_at("2017-02-24T15:20")
     assert office.get(f"{PAGE}/narvaro/avsluta").form()["closed_at"] == "15.00"

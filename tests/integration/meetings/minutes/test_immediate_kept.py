@@ -23,48 +23,48 @@ from app.meetings.minutes.services.session import adjourn
 from tests.factories import cycle, immediately
 
 
-def rows_by_person(session, meeting):
-    return {p.person_id: p.id for p in cycle.facts(session, meeting).attendees}
+def map_attendance_ids_by_person(session, meeting):
+    return {p.person_id: p.id for p in cycle.load_minutes_facts(session, meeting).attendees}
 
 
-def records(session, beginning):
+def list_record_texts(session, prefix):
     return [
         text
         for text in session.scalars(select(Record.content).order_by(Record.id))
-        if text.startswith(beginning)
+        if text.startswith(prefix)
     ]
 
 
-def refused(session, statement) -> bool:
+def is_refused(session, statement) -> bool:
     """Return whether the database refuses a statement that bypasses the services."""
-    point = session.begin_nested()
+    savepoint = session.begin_nested()
     try:
         session.execute(statement)
         session.flush()
     except DBAPIError:
-        point.rollback()
+        savepoint.rollback()
         return True
-    point.rollback()
+    savepoint.rollback()
     return False
 
 
-def save(session, meeting, one):
+def change_heading(session, meeting, paragraph):
     writing.save_paragraph(
         session,
         actor=None,
         meeting=meeting,
-        paragraph_id=one.id,
-        version=one.version,
+        paragraph_id=paragraph.id,
+        version=paragraph.version,
         heading="En annan rubrik",
     )
 
 
-def ballot(session, meeting, one):
+def save_rejection_motion(session, meeting, paragraph):
     deliberating.save_motion(
         session,
         actor=None,
         meeting=meeting,
-        paragraph_id=one.id,
+        paragraph_id=paragraph.id,
         kind=MotionKind.REJECTION,
         mover_ids=[],
         text="",
@@ -72,7 +72,7 @@ def ballot(session, meeting, one):
 
 
 WRITES = {
-    "text": save,
+    "text": change_heading,
     "add a clause": lambda s, m, o: services.add_clause(
         s, actor=None, meeting=m, paragraph_id=o.id, clause="be om en rapport"
     ),
@@ -109,33 +109,33 @@ WRITES = {
 
 @pytest.mark.parametrize("write", WRITES.values(), ids=WRITES)
 def test_rule_imm_nothing_is_written_in_a_paragraph_frozen_by_itself(db_session, world, write):
-    meeting, _version = immediately.frozen(db_session, world)
-    one = immediately.the_paragraph(db_session, meeting)
+    meeting, _version = immediately.create_frozen_paragraph(db_session, world)
+    paragraph = immediately.get_case_paragraph(db_session, meeting)
 
     with pytest.raises(DomainError) as refusal:
-        write(db_session, meeting, one)
+        write(db_session, meeting, paragraph)
 
     assert refusal.value.code == "immediate.frozen"
-    assert refusal.value.details["label"] == one.label
+    assert refusal.value.details["label"] == paragraph.label
 
 
 def test_rule_imm_the_rest_of_the_minutes_is_written_as_before(db_session, world):
-    meeting, _ = immediately.frozen(db_session, world)
-    other = cycle.facts(db_session, meeting).paragraphs[-1]
+    meeting, _ = immediately.create_frozen_paragraph(db_session, world)
+    other = cycle.load_minutes_facts(db_session, meeting).paragraphs[-1]
 
-    save(db_session, meeting, other)
+    change_heading(db_session, meeting, other)
 
-    assert cycle.facts(db_session, meeting).paragraphs[-1].heading == "En annan rubrik"
+    assert cycle.load_minutes_facts(db_session, meeting).paragraphs[-1].heading == "En annan rubrik"
 
 
 def test_rule_imm_a_change_of_the_attendance_that_reaches_the_paragraph_is_refused(
     db_session, world
 ):
-    meeting, _version = immediately.frozen(db_session, world)
-    one = immediately.the_paragraph(db_session, meeting)
-    rows = rows_by_person(db_session, meeting)
+    meeting, _version = immediately.create_frozen_paragraph(db_session, world)
+    frozen_paragraph = immediately.get_case_paragraph(db_session, meeting)
+    rows = map_attendance_ids_by_person(db_session, meeting)
     leaver = rows[world.board_users[3].person_id]
-    later = cycle.facts(db_session, meeting).at(one.place + 1)
+    later = cycle.load_minutes_facts(db_session, meeting).at(frozen_paragraph.place + 1)
 
     def leave(paragraph):
         changes.add_change(
@@ -148,25 +148,25 @@ def test_rule_imm_a_change_of_the_attendance_that_reaches_the_paragraph_is_refus
         )
 
     leave(later)
-    point = db_session.begin_nested()
+    savepoint = db_session.begin_nested()
     with pytest.raises(DomainError) as refusal:
         changes.recuse(
             db_session,
             actor=None,
             meeting=meeting,
             attendance_id=leaver,
-            from_paragraph_id=one.id,
-            to_paragraph_id=one.id,
+            from_paragraph_id=frozen_paragraph.id,
+            to_paragraph_id=frozen_paragraph.id,
             ground_kind=RecusalGround.PARTY,
         )
-    point.rollback()
+    savepoint.rollback()
 
     assert refusal.value.code == "immediate.would_change"
     assert "jävet" in refusal.value.details["what"]
 
 
 def test_rule_unl_unlocking_voids_the_signatures_and_makes_a_new_version(db_session, world):
-    meeting, version = immediately.frozen(db_session, world)
+    meeting, version = immediately.create_frozen_paragraph(db_session, world)
     immediately.sign(db_session, version, world.chair)
 
     services.unlock_immediate(
@@ -178,22 +178,29 @@ def test_rule_unl_unlocking_voids_the_signatures_and_makes_a_new_version(db_sess
     )
 
     assert (version.void_reason, version.voided_at is not None) == ("Fel belopp", True)
-    one = immediately.the_paragraph(db_session, meeting)
-    assert one.immediate_version is None
+    paragraph = immediately.get_case_paragraph(db_session, meeting)
+    assert paragraph.immediate_version is None
     services.add_clause(
-        db_session, actor=None, meeting=meeting, paragraph_id=one.id, clause="be om en rapport"
+        db_session,
+        actor=None,
+        meeting=meeting,
+        paragraph_id=paragraph.id,
+        clause="be om en rapport",
     )
-    second = freezing.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
+    second = freezing.freeze_immediate(
+        db_session, actor=None, meeting=meeting, paragraph_id=paragraph.id
+    )
     assert (second.number, second.attestations) == (2, [])
     assert second.file_version.document_id == version.file_version.document_id
-    told = [
-        e.sentence for e in audit_log.list_entries(db_session, db_session.get(Paragraph, one.id))
+    log_messages = [
+        e.sentence
+        for e in audit_log.list_entries(db_session, db_session.get(Paragraph, paragraph.id))
     ]
-    assert any("låste upp" in sentence and "Fel belopp" in sentence for sentence in told)
+    assert any("låste upp" in sentence and "Fel belopp" in sentence for sentence in log_messages)
 
 
 def test_rule_unl_unlocking_needs_a_reason_and_something_frozen(db_session, world):
-    meeting, version = immediately.frozen(db_session, world)
+    meeting, version = immediately.create_frozen_paragraph(db_session, world)
     values = {"actor": None, "meeting": meeting, "paragraph_id": version.paragraph_id}
 
     with pytest.raises(DomainError) as refusal:
@@ -206,8 +213,8 @@ def test_rule_unl_unlocking_needs_a_reason_and_something_frozen(db_session, worl
     assert refusal.value.code == "immediate.not_frozen"
 
 
-def test_rule_unl_what_everybody_has_signed_is_not_unlocked(db_session, world):
-    meeting, version = immediately.attested(db_session, world)
+def test_rule_unl_fully_signed_paragraph_cannot_be_unlocked(db_session, world):
+    meeting, version = immediately.create_attested_paragraph(db_session, world)
 
     with pytest.raises(DomainError) as refusal:
         services.unlock_immediate(
@@ -220,61 +227,61 @@ def test_rule_unl_what_everybody_has_signed_is_not_unlocked(db_session, world):
     assert refusal.value.code == "immediate.attested"
 
     with pytest.raises(DomainError) as refusal:
-        save(db_session, meeting, immediately.the_paragraph(db_session, meeting))
+        change_heading(db_session, meeting, immediately.get_case_paragraph(db_session, meeting))
     assert refusal.value.code == "immediate.attested"
 
 
 @pytest.mark.both_databases
 def test_rule_unl_the_database_voids_nothing_that_everybody_has_signed(db_session, world):
-    _, version = immediately.frozen(db_session, world)
+    _, version = immediately.create_frozen_paragraph(db_session, world)
     void = (
         update(MinutesVersion)
         .where(MinutesVersion.id == version.id)
         .values(voided_at=kernel_clock.now(), void_reason="Bakvägen")
     )
-    assert not refused(db_session, void)
+    assert not is_refused(db_session, void)
 
     for user in cycle.signers(world):
         immediately.sign(db_session, version, user)
 
-    assert refused(db_session, void)
+    assert is_refused(db_session, void)
 
 
 @pytest.mark.both_databases
-def test_rule_unl_the_database_lets_nothing_that_was_voided_hold_again(db_session, world):
-    meeting, version = immediately.frozen(db_session, world)
+def test_rule_unl_database_refuses_to_restore_a_voided_version(db_session, world):
+    meeting, version = immediately.create_frozen_paragraph(db_session, world)
     services.unlock_immediate(
         db_session, actor=None, meeting=meeting, paragraph_id=version.paragraph_id, reason="Fel"
     )
     db_session.flush()
 
-    one = update(MinutesVersion).where(MinutesVersion.id == version.id)
-    assert refused(db_session, one.values(voided_at=None, void_reason=""))
+    statement = update(MinutesVersion).where(MinutesVersion.id == version.id)
+    assert is_refused(db_session, statement.values(voided_at=None, void_reason=""))
 
 
 @pytest.mark.both_databases
-def test_rule_imm_the_database_keeps_one_holding_version_of_a_paragraph(db_session, world):
-    _meeting, version = immediately.frozen(db_session, world)
+def test_rule_imm_database_allows_one_current_version_per_paragraph(db_session, world):
+    _meeting, version = immediately.create_frozen_paragraph(db_session, world)
     values = {
         c.name: getattr(version, c.name) for c in MinutesVersion.__table__.columns if c.name != "id"
     }
 
-    assert refused(db_session, MinutesVersion.__table__.insert().values({**values, "number": 2}))
+    assert is_refused(db_session, MinutesVersion.__table__.insert().values({**values, "number": 2}))
 
 
 def _race(app, *acts):
     """Run the actions concurrently, each in a transaction, and return the error codes."""
-    faults = []
-    gate = threading.Barrier(len(acts))
+    error_codes = []
+    barrier = threading.Barrier(len(acts))
 
     def run(act):
         with app.app_context():
-            gate.wait()
+            barrier.wait()
             try:
                 with db.transaction() as session:
                     act(session)
             except DomainError as error:
-                faults.append(error.code)
+                error_codes.append(error.code)
             finally:
                 db.session().close()
 
@@ -283,14 +290,16 @@ def _race(app, *acts):
         thread.start()
     for thread in threads:
         thread.join()
-    return faults
+    return error_codes
 
 
 @pytest.mark.parametrize("whole", [True, False], ids=["the minutes", "one §"])
-def test_rule_unl_unlocking_while_the_last_one_signs_lets_one_of_them_come_second(
+def test_rule_unl_unlock_racing_the_last_signature_refuses_exactly_one(
     app, db_session, world, whole
 ):
-    meeting, version = (cycle.frozen if whole else immediately.frozen)(db_session, world)
+    meeting, version = (
+        cycle.create_frozen_minutes if whole else immediately.create_frozen_paragraph
+    )(db_session, world)
     for user in cycle.signers(world)[:-1]:
         immediately.sign(db_session, version, user)
     last = cycle.signers(world)[-1]
@@ -299,8 +308,8 @@ def test_rule_unl_unlocking_while_the_last_one_signs_lets_one_of_them_come_secon
     db_session.commit()
 
     def unlock(session):
-        held = session.get(type(meeting), meeting_id)
-        values = {"actor": None, "meeting": held, "reason": "Fel"}
+        thread_meeting = session.get(type(meeting), meeting_id)
+        values = {"actor": None, "meeting": thread_meeting, "reason": "Fel"}
         if whole:
             services.unlock_minutes(session, **values)
         else:
@@ -309,40 +318,50 @@ def test_rule_unl_unlocking_while_the_last_one_signs_lets_one_of_them_come_secon
     def sign(session):
         immediately.sign(session, queries.get_version(session, version_id), session.merge(last))
 
-    faults = _race(app, unlock, sign)
+    error_codes = _race(app, unlock, sign)
 
     db_session.expire_all()
-    kept = queries.get_version(db_session, version_id)
-    assert len(faults) == 1
-    assert (not kept.waiting) is (kept.voided_at is None)
-    assert faults[0] in {"attest.not_frozen", "unlock.attested", "immediate.attested"}
+    stored_version = queries.get_version(db_session, version_id)
+    assert len(error_codes) == 1
+    assert (not stored_version.waiting) is (stored_version.voided_at is None)
+    assert error_codes[0] in {"attest.not_frozen", "unlock.attested", "immediate.attested"}
 
 
 def test_rule_imm_a_changed_name_stops_nothing_and_the_paragraph_reads_as_signed(db_session, world):
-    meeting, one = immediately.declared(db_session, world)
-    person, given = world.board_users[3].person, {"actor": cycle.office(world), "meeting": meeting}
-    former, row = person.name, rows_by_person(db_session, meeting)[person.id]
-    spans = {"from_paragraph_id": one.id, "to_paragraph_id": one.id}
-    changes.recuse(db_session, **given, attendance_id=row, **spans)
-    version = freezing.freeze_immediate(db_session, **given, paragraph_id=one.id)
+    meeting, paragraph = immediately.create_immediate_paragraph(db_session, world)
+    person, common_args = (
+        world.board_users[3].person,
+        {"actor": cycle.office(world), "meeting": meeting},
+    )
+    former_name, row = person.name, map_attendance_ids_by_person(db_session, meeting)[person.id]
+    spans = {"from_paragraph_id": paragraph.id, "to_paragraph_id": paragraph.id}
+    changes.recuse(db_session, **common_args, attendance_id=row, **spans)
+    version = freezing.freeze_immediate(db_session, **common_args, paragraph_id=paragraph.id)
     for user in cycle.signers(world):
         immediately.sign(db_session, version, user)
     for name in ("Åbreg", "Åberg"):
         facts = accounts.PersonFacts(person.given_name, name, email=person.email)
         accounts.edit_person(
             db_session,
-            actor=given["actor"],
+            actor=common_args["actor"],
             person_id=person.id,
             version=person.version_id,
             facts=facts,
         )
-    later = cycle.facts(db_session, meeting).at(one.place + 1)
+    later = cycle.load_minutes_facts(db_session, meeting).at(paragraph.place + 1)
 
     changes.add_change(
-        db_session, **given, attendance_id=row, kind=ChangeKind.LEFT, from_paragraph_id=later.id
+        db_session,
+        **common_args,
+        attendance_id=row,
+        kind=ChangeKind.LEFT,
+        from_paragraph_id=later.id,
     )
-    whole = freezing.freeze_minutes(db_session, **given).data
+    minutes_data = freezing.freeze_minutes(db_session, **common_args).data
 
-    assert whole["paragrafer"][one.place - 1]["jav"] == version.data["paragrafer"][0]["jav"]
-    assert former in version.data["paragrafer"][0]["jav"][0]
-    assert person.name in [each["namn"] for each in whole["beslutande"]]
+    assert (
+        minutes_data["paragrafer"][paragraph.place - 1]["jav"]
+        == version.data["paragrafer"][0]["jav"]
+    )
+    assert former_name in version.data["paragrafer"][0]["jav"][0]
+    assert person.name in [participant["namn"] for participant in minutes_data["beslutande"]]

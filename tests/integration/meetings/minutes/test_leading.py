@@ -16,7 +16,7 @@ from app.meetings.minutes.services import add_clause, deliberating
 from app.meetings.reader import services as reader
 from tests.factories import people as factory
 from tests.factories.minutes import seed_minutes_opened, seed_minutes_summoned
-from tests.integration.meetings.minutes.deliberating_help import option_of
+from tests.integration.meetings.minutes.deliberating_help import build_option
 
 PAGE = "/sammantraden/2016-11-18/motet/led"
 EDITOR = "/sammantraden/2016-11-18/protokoll/skriv/6"
@@ -35,15 +35,15 @@ def chair(client, sign_in, opened):
     return client
 
 
-def press(browser, what):
+def press(browser, button):
     """Press a button on the chair's page and return the reloaded page."""
     form = browser.get(PAGE).form(PAGE)
-    done = browser.post(PAGE, data=form | {"do": what})
+    done = browser.post(PAGE, data=form | {"do": button})
     assert done.location == PAGE
     return browser.get(PAGE)
 
 
-def test_what_the_chair_finds_is_the_decision_and_stands_on_the_wall(chair, opened):
+def test_chairs_finding_becomes_the_decision_and_shows_on_the_wall(chair, opened):
     press(chair, f"go:{opened.paragraph(58)}")
     assert "Kan styrelsen besluta enligt förslaget?" in chair.get(PAGE).words
     assert "Beslutat" not in chair.get(WALL).words
@@ -55,7 +55,7 @@ def test_what_the_chair_finds_is_the_decision_and_stands_on_the_wall(chair, open
     assert "Beslutat" in chair.get(WALL).words
 
 
-def test_the_proposal_falls_and_the_question_stands_in_the_minutes(chair, opened):
+def test_rejected_proposal_records_the_proposition(chair, opened):
     press(chair, f"go:{opened.paragraph(62)}")
     deliberating.save_motion(
         opened.session,
@@ -69,10 +69,10 @@ def test_the_proposal_falls_and_the_question_stands_in_the_minutes(chair, opened
 
     press(chair, "no")
 
-    one = opened.facts.at(6)
-    (put,) = one.deliberation.propositions
-    assert (put.winner, put.loser) == (REJECTION, PROPOSAL)
-    assert one.clauses == ("avslå förslaget",)
+    paragraph = opened.facts.at(6)
+    (proposition,) = paragraph.deliberation.propositions
+    assert (proposition.winner, proposition.loser) == (REJECTION, PROPOSAL)
+    assert paragraph.clauses == ("avslå förslaget",)
     assert "Beslutat att avslå förslaget" in chair.get(WALL).words
 
 
@@ -101,26 +101,26 @@ def test_a_member_does_not_lead(new_client, sign_in, opened):
     assert member.get(PAGE).status_code in {403, 404}
 
 
-def save(opened, service, **what):
-    about = {"actor": opened.actor, "meeting": opened.meeting}
-    return service(opened.session, paragraph_id=opened.paragraph(62), **about, **what)
+def call_service(opened, service, **values):
+    common_args = {"actor": opened.actor, "meeting": opened.meeting}
+    return service(opened.session, paragraph_id=opened.paragraph(62), **common_args, **values)
 
 
-def move(opened, kind, text="", **values):
+def add_motion(opened, kind, text="", **values):
     motion = MotionFacts(0, kind, (opened.attendee("karin"),), text, **values)
-    return option_of(save(opened, deliberating.save_motion, motion=motion))
+    return build_option(call_service(opened, deliberating.save_motion, motion=motion))
 
 
-def vote(opened, yes_count, no_count, yes=PROPOSAL, no=REJECTION):
+def add_ballot(opened, yes_count, no_count, yes=PROPOSAL, no=REJECTION):
     ballot = BallotFacts(0, secret=True, yes=yes, no=no, yes_count=yes_count, no_count=no_count)
-    save(opened, deliberating.save_ballot, ballot=ballot)
+    call_service(opened, deliberating.save_ballot, ballot=ballot)
 
 
 def test_a_vote_after_the_finding_takes_its_place(chair, opened):
     press(chair, f"go:{opened.paragraph(62)}")
     press(chair, "yes")
 
-    vote(opened, 1, 3)
+    add_ballot(opened, 1, 3)
 
     assert "Beslutat att avslå förslaget" in chair.get(WALL).words
     assert "Ångra" not in chair.get(PAGE).words
@@ -130,10 +130,10 @@ def test_a_vote_after_the_finding_takes_its_place(chair, opened):
 
 def test_a_question_that_was_voted_on_is_not_put_again_and_keeps_its_place(chair, opened):
     press(chair, f"go:{opened.paragraph(62)}")
-    tabling = move(opened, MotionKind.TABLING)
-    move(opened, MotionKind.REJECTION)
-    move(opened, MotionKind.ADDITION, "följa upp i maj")
-    vote(opened, 3, 1, TODAY, tabling)
+    tabling = add_motion(opened, MotionKind.TABLING)
+    add_motion(opened, MotionKind.REJECTION)
+    add_motion(opened, MotionKind.ADDITION, "följa upp i maj")
+    add_ballot(opened, 3, 1, TODAY, tabling)
 
     form = chair.get(PAGE).form(PAGE)
     for _ in range(2):  # a double tap
@@ -146,22 +146,22 @@ def test_a_question_that_was_voted_on_is_not_put_again_and_keeps_its_place(chair
 
 
 @pytest.mark.parametrize("kind", [None, MotionKind.REJECTION, MotionKind.TABLING])
-def test_a_wrong_tap_is_taken_back(chair, opened, kind):
+def test_wrong_finding_can_be_undone(chair, opened, kind):
     press(chair, f"go:{opened.paragraph(62)}")
     if kind:
-        move(opened, kind)
+        add_motion(opened, kind)
     press(chair, "no" if kind else "yes")
 
     assert "Säg" in press(chair, "undo").words
-    one = opened.facts.at(6)
-    assert (one.clauses, one.outcome) == (one.proposal, Outcome.NONE)
-    assert not one.deliberation.propositions
+    paragraph = opened.facts.at(6)
+    assert (paragraph.clauses, paragraph.outcome) == (paragraph.proposal, Outcome.NONE)
+    assert not paragraph.deliberation.propositions
     assert "§ 62" in press(chair, "next").words.partition("Inte avgjort än")[2]
 
 
-def test_an_amendment_that_won_stands_in_the_decision_at_once(chair, opened):
+def test_winning_amendment_updates_the_decision_at_once(chair, opened):
     press(chair, f"go:{opened.paragraph(62)}")
-    move(opened, MotionKind.AMENDMENT, "bevilja 400 000 kr", keys=(1,))
+    add_motion(opened, MotionKind.AMENDMENT, "bevilja 400 000 kr", keys=(1,))
 
     assert "som det lyder nu att bevilja 400 000 kr" in press(chair, "no").words
     assert "Beslutat att bevilja 400 000 kr" in press(chair, "yes").words
@@ -178,13 +178,15 @@ def test_the_chair_comes_back_from_choosing_attesters(chair):
 def test_another_attester_is_written_into_the_paragraph_beside_its_other_clauses(chair, opened):
     duties = "/sammantraden/2016-11-18/narvaro/uppdrag"
     chair.post(duties, data=chair.get(duties).form() | {"attesters": [opened.attendee("karin")]})
-    (one,) = (one for one in opened.facts.paragraphs if one.standing == "attesters")
-    at = {"actor": opened.actor, "meeting": opened.meeting, "paragraph_id": one.id}
-    add_clause(opened.session, clause="justera digitalt", **at)
+    (paragraph,) = (
+        paragraph for paragraph in opened.facts.paragraphs if paragraph.standing == "attesters"
+    )
+    common_args = {"actor": opened.actor, "meeting": opened.meeting, "paragraph_id": paragraph.id}
+    add_clause(opened.session, clause="justera digitalt", **common_args)
 
     chair.post(duties, data=chair.get(duties).form() | {"attesters": [opened.attendee("goran")]})
 
-    elected, other = opened.facts.by_id(one.id).clauses
+    elected, other = opened.facts.by_id(paragraph.id).clauses
     assert ("Göran Lidgren" in elected, other) == (True, "justera digitalt")
 
 
@@ -210,7 +212,7 @@ def test_on_the_day_the_chair_is_led_to_open_the_meeting(client, sign_in, db_ses
 
 def test_the_chair_is_asked_why_a_matter_is_referred_back(chair, opened):
     press(chair, f"go:{opened.paragraph(62)}")
-    move(opened, MotionKind.REFERRAL_BACK)
+    add_motion(opened, MotionKind.REFERRAL_BACK)
     why = chair.post(PAGE, data=chair.get(PAGE).form(PAGE) | {"do": "no"}).location
 
     assert "varför ärendet återremitteras" in chair.get(EDITOR, follow_redirects=True).words
@@ -229,10 +231,10 @@ def test_the_vice_chair_leads_when_the_roster_says_so(chair, new_client, sign_in
     assert "§ 62" in press(vice, f"go:{opened.paragraph(62)}").words
 
 
-def test_the_vote_is_about_the_question_that_the_page_names_and_tells_what_it_lacks(chair, opened):
+def test_vote_link_presets_its_question_and_missing_votes_are_flagged(chair, opened):
     press(chair, f"go:{opened.paragraph(62)}")
-    referral = move(opened, MotionKind.REFERRAL_BACK)
-    move(opened, MotionKind.REJECTION)
+    referral = add_motion(opened, MotionKind.REFERRAL_BACK)
+    add_motion(opened, MotionKind.REJECTION)
     links = {a.text: a.get("href") for a in press(chair, "yes").tree.iter("a")}
 
     assert (
@@ -241,23 +243,23 @@ def test_the_vote_is_about_the_question_that_the_page_names_and_tells_what_it_la
     assert chair.get(links["Omröstning"]).form()["sides"] == "proposal-rejection"
     votes = ((opened.attendee("karin"), Choice.YES),)
     ballot = BallotFacts(0, yes=PROPOSAL, no=REJECTION, votes=votes)
-    save(opened, deliberating.save_ballot, ballot=ballot)
+    call_service(opened, deliberating.save_ballot, ballot=ballot)
     words = chair.get(PAGE).words
     assert "i omröstningen saknas hur" in words
     assert "Ändra omröstningen" in words
 
 
-def test_what_the_secretary_wrote_stays_and_is_shown_when_the_finding_is_taken_back(chair, opened):
+def test_undoing_a_finding_keeps_the_secretarys_text(chair, opened):
     press(chair, f"go:{opened.paragraph(62)}")
     press(chair, "yes")
-    typed = {"clauses-0": "bevilja 400 000 kr", "clauses-1": "", "clauses-2": ""}
-    chair.post(EDITOR, data=chair.get(EDITOR, follow_redirects=True).form(EDITOR) | typed)
+    fields = {"clauses-0": "bevilja 400 000 kr", "clauses-1": "", "clauses-2": ""}
+    chair.post(EDITOR, data=chair.get(EDITOR, follow_redirects=True).form(EDITOR) | fields)
 
     assert "som det lyder nu att bevilja 400 000 kr" in press(chair, "undo").words
     assert opened.facts.at(6).clauses == ("bevilja 400 000 kr",)
 
 
-def test_rule_f11_who_has_lost_the_seat_since_the_opening_is_pointed_out(client, sign_in, opened):
+def test_rule_f11_attendee_whose_seat_has_ended_is_flagged(client, sign_in, opened):
     ended = update(Seat).filter_by(person_id=opened.user("karin").person_id)
     opened.session.execute(ended.values(valid_to=date(2016, 11, 10)))
     sign_in(client, opened.user("helena"))
@@ -276,7 +278,7 @@ def test_rule_f11_the_roster_follows_seats_that_are_changed_after_the_opening(
     successor = factory.create_person(session, "Nils Öst")
     karins = update(Seat).filter_by(person_id=opened.user("karin").person_id)
     session.execute(karins.values(person_id=successor.id))
-    rolf, karin = (session.get(Attendance, opened.attendee(one)) for one in ("rolf", "karin"))
+    rolf, karin = (session.get(Attendance, opened.attendee(key)) for key in ("rolf", "karin"))
     rolf.replaces_id = karin.id
 
     refused = client.post(f"{page}/ledamoter", follow_redirects=True)
@@ -287,7 +289,9 @@ def test_rule_f11_the_roster_follows_seats_that_are_changed_after_the_opening(
     followed = client.post(f"{page}/ledamoter", follow_redirects=True)
 
     assert "Uppdragen har ändrats" not in followed.words
-    roster = {one.name: (one.capacity, one.present) for one in opened.facts.attendees}
+    roster = {
+        attendee.name: (attendee.capacity, attendee.present) for attendee in opened.facts.attendees
+    }
     assert roster["Nils Öst"] == ("regular", False)
     assert roster["Karin Wallmark"] == ("guest", True)
 

@@ -16,7 +16,13 @@ from app.meetings.minutes.domain.terms import Choice, MotionKind
 from app.meetings.minutes.models import Ballot
 from app.meetings.minutes.services import deliberating
 from tests.factories.minutes import SeedMeeting, seed_minutes_opened
-from tests.integration.meetings.minutes.deliberating_help import AT, ballot, call, happened, motion
+from tests.integration.meetings.minutes.deliberating_help import (
+    PARAGRAPH_NUMBER,
+    call_for_paragraph,
+    get_deliberation,
+    save_ballot,
+    save_motion,
+)
 
 TODAY, WHOLE = "återremiss mot avgörande i dag", "bifall respektive avslag"
 
@@ -24,63 +30,65 @@ TODAY, WHOLE = "återremiss mot avgörande i dag", "bifall respektive avslag"
 @pytest.fixture
 def opened(db_session: Session) -> SeedMeeting:
     """A meeting with motions for both referral back and rejection at one §."""
-    made = seed_minutes_opened(db_session)
-    motion(made, "karin", kind=MotionKind.REFERRAL_BACK)
-    motion(made, "goran")
-    return made
+    seed_meeting = seed_minutes_opened(db_session)
+    save_motion(seed_meeting, "karin", kind=MotionKind.REFERRAL_BACK)
+    save_motion(seed_meeting, "goran")
+    return seed_meeting
 
 
-def sides_of(made: SeedMeeting, asked: str) -> tuple[Option, Option]:
+def get_sides(seed_meeting: SeedMeeting, question: str) -> tuple[Option, Option]:
     """Return the two options of one of the two questions."""
-    if asked == WHOLE:
+    if question == WHOLE:
         return options.MAIN_QUESTION.sides
-    return options.TODAY, options.option_of(happened(made).motions[0])
+    return options.TODAY, options.option_of(get_deliberation(seed_meeting).motions[0])
 
 
-def put(made: SeedMeeting, asked: str) -> int:
+def add_proposition(seed_meeting: SeedMeeting, question: str) -> int:
     """Record a question that the chair put and return its id."""
-    fact = PropositionFacts(0, "", "", *sides_of(made, asked))
-    row = call(made, deliberating.save_proposition, proposition=fact)
+    fact = PropositionFacts(0, "", "", *get_sides(seed_meeting, question))
+    row = call_for_paragraph(seed_meeting, deliberating.save_proposition, proposition=fact)
     return int(row.id)
 
 
-def voted(made: SeedMeeting, asked: str) -> int:
+def add_ballot(seed_meeting: SeedMeeting, question: str) -> int:
     """Record a ballot where everybody votes yes and return its id."""
     people = ("ingrid", "karin", "goran")
-    yes, no = sides_of(made, asked)
-    row = ballot(made, dict.fromkeys(people, Choice.YES), yes=yes, no=no)
+    yes, no = get_sides(seed_meeting, question)
+    row = save_ballot(seed_meeting, dict.fromkeys(people, Choice.YES), yes=yes, no=no)
     return int(row.id)
 
 
-def order(made: SeedMeeting) -> list[str]:
+def list_order(seed_meeting: SeedMeeting) -> list[str]:
     """Return short labels of the propositions and ballots in the editor's order."""
-    place = made.facts.paragraph(made.paragraph(AT)).place  # type: ignore[union-attr]
-    shown = [
+    place = seed_meeting.facts.paragraph(seed_meeting.paragraph(PARAGRAPH_NUMBER)).place  # type: ignore[union-attr]
+    entries = [
         act
-        for act in list_acts(made.facts, place)
+        for act in list_acts(seed_meeting.facts, place)
         if act.part in {ActKind.PROPOSITION, ActKind.BALLOT}
     ]
-    return [_which(act.word, act.text) for act in shown]
+    return [_short_label(act.word, act.text) for act in entries]
 
 
-def _which(word: str, text: str) -> str:
+def _short_label(word: str, text: str) -> str:
     return f"{word[0]}{1 if 'i dag' in text else 2}"
 
 
-def printed(made: SeedMeeting) -> tuple[Sequence[str], list[dict[str, Any]]]:
+def get_printed_deliberation(
+    seed_meeting: SeedMeeting,
+) -> tuple[Sequence[str], list[dict[str, Any]]]:
     """Return the propositions and ballots as pages and documents receive them."""
-    one = made.facts.paragraph(made.paragraph(AT))
-    assert one is not None
-    data = build_deliberation_context(made.facts, one)
+    paragraph = seed_meeting.facts.paragraph(seed_meeting.paragraph(PARAGRAPH_NUMBER))
+    assert paragraph is not None
+    data = build_deliberation_context(seed_meeting.facts, paragraph)
     return data["propositionsordning"], data["omrostningar"]
 
 
-def test_rule_k3_each_ballot_stands_after_its_proposition(opened: SeedMeeting) -> None:
-    for asked in (TODAY, WHOLE):
-        put(opened, asked)
-        voted(opened, asked)
-    assert order(opened) == ["P1", "O1", "P2", "O2"]
-    first, (on_today, on_whole) = printed(opened)
+def test_rule_k3_each_ballot_follows_its_proposition(opened: SeedMeeting) -> None:
+    for question in (TODAY, WHOLE):
+        add_proposition(opened, question)
+        add_ballot(opened, question)
+    assert list_order(opened) == ["P1", "O1", "P2", "O2"]
+    first, (on_today, on_whole) = get_printed_deliberation(opened)
     assert len(first) == 1
     assert TODAY in first[0]
     result, following = on_today["resultat"].split("\n")
@@ -92,51 +100,56 @@ def test_rule_k3_each_ballot_stands_after_its_proposition(opened: SeedMeeting) -
 def test_ballots_written_after_all_propositions_find_theirs_by_their_options(
     opened: SeedMeeting,
 ) -> None:
-    put(opened, TODAY)
-    put(opened, WHOLE)
-    voted(opened, WHOLE)
-    voted(opened, TODAY)
-    assert order(opened) == ["P1", "O1", "P2", "O2"]
-    assert [each.yes for each in happened(opened).ballots] == [options.TODAY, options.PROPOSAL]
+    add_proposition(opened, TODAY)
+    add_proposition(opened, WHOLE)
+    add_ballot(opened, WHOLE)
+    add_ballot(opened, TODAY)
+    assert list_order(opened) == ["P1", "O1", "P2", "O2"]
+    assert [each.yes for each in get_deliberation(opened).ballots] == [
+        options.TODAY,
+        options.PROPOSAL,
+    ]
 
 
-def test_a_question_settled_without_a_vote_stands_before_the_next(opened: SeedMeeting) -> None:
-    put(opened, TODAY)
-    put(opened, WHOLE)
-    voted(opened, WHOLE)
-    assert order(opened) == ["P1", "P2", "O2"]
+def test_question_settled_without_a_vote_precedes_the_next(opened: SeedMeeting) -> None:
+    add_proposition(opened, TODAY)
+    add_proposition(opened, WHOLE)
+    add_ballot(opened, WHOLE)
+    assert list_order(opened) == ["P1", "P2", "O2"]
 
 
 def test_the_order_can_be_changed_and_stays_when_a_question_is_removed(
     opened: SeedMeeting,
 ) -> None:
-    first = put(opened, TODAY)
-    voted(opened, TODAY)
-    put(opened, WHOLE)
-    last = voted(opened, WHOLE)
+    first = add_proposition(opened, TODAY)
+    add_ballot(opened, TODAY)
+    add_proposition(opened, WHOLE)
+    last = add_ballot(opened, WHOLE)
     move = {"part": ActKind.BALLOT, "row_id": last, "step": -1}
-    call(opened, deliberating.move_in_paragraph, **move)
-    assert order(opened) == ["P1", "O1", "O2", "P2"]
-    call(opened, deliberating.move_in_paragraph, **{**move, "step": 1})
-    assert order(opened) == ["P1", "O1", "P2", "O2"]
-    call(opened, deliberating.remove_from_paragraph, part=ActKind.PROPOSITION, row_id=first)
-    assert order(opened) == ["O1", "P2", "O2"]
+    call_for_paragraph(opened, deliberating.move_in_paragraph, **move)
+    assert list_order(opened) == ["P1", "O1", "O2", "P2"]
+    call_for_paragraph(opened, deliberating.move_in_paragraph, **{**move, "step": 1})
+    assert list_order(opened) == ["P1", "O1", "P2", "O2"]
+    call_for_paragraph(
+        opened, deliberating.remove_from_paragraph, part=ActKind.PROPOSITION, row_id=first
+    )
+    assert list_order(opened) == ["O1", "P2", "O2"]
 
 
-def test_a_ballot_written_before_its_question_stands_after_it(opened: SeedMeeting) -> None:
-    voted(opened, TODAY)
-    put(opened, TODAY)
-    assert order(opened) == ["P1", "O1"]
+def test_ballot_entered_before_its_question_is_listed_after_it(opened: SeedMeeting) -> None:
+    add_ballot(opened, TODAY)
+    add_proposition(opened, TODAY)
+    assert list_order(opened) == ["P1", "O1"]
 
 
-def test_minutes_of_before_keep_all_propositions_first_until_one_is_added(
+def test_legacy_minutes_keep_all_propositions_first_until_one_is_added(
     opened: SeedMeeting,
 ) -> None:
-    put(opened, TODAY)
-    voted(opened, TODAY)
-    put(opened, WHOLE)
+    add_proposition(opened, TODAY)
+    add_ballot(opened, TODAY)
+    add_proposition(opened, WHOLE)
     opened.session.execute(update(Ballot).values(put_before=None))
     opened.session.expire_all()
-    assert order(opened) == ["P1", "P2", "O1"]
-    put(opened, WHOLE)
-    assert order(opened) == ["P1", "P2", "O1", "P2"]
+    assert list_order(opened) == ["P1", "P2", "O1"]
+    add_proposition(opened, WHOLE)
+    assert list_order(opened) == ["P1", "P2", "O1", "P2"]

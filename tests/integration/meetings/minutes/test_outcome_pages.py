@@ -20,9 +20,9 @@ NEXT = date(2017, 2, 24)
 
 @pytest.fixture
 def meeting(db_session, world):
-    found = cycle.drafted(db_session, world)
+    drafted_meeting = cycle.create_closed_meeting(db_session, world)
     db_session.commit()
-    return found
+    return drafted_meeting
 
 
 @pytest.fixture
@@ -30,16 +30,16 @@ def office(world, meeting, as_user):
     return as_user(world.director)
 
 
-def about(session, meeting, heading="Förlängning"):
+def get_paragraph(session, meeting, heading="Förlängning"):
     session.expire_all()
-    rows = cycle.facts(session, meeting).paragraphs
-    return next(one for one in rows if one.heading.startswith(heading))
+    rows = cycle.load_minutes_facts(session, meeting).paragraphs
+    return next(paragraph for paragraph in rows if paragraph.heading.startswith(heading))
 
 
-def send(browser: Any, address: str, **values: Any) -> Any:
+def submit_form(browser: Any, url: str, **values: Any) -> Any:
     """Fill in the form of a page and send it."""
-    page = browser.get(address)
-    return browser.post(address, data=page.form() | values)
+    page = browser.get(url)
+    return browser.post(url, data=page.form() | values)
 
 
 def test_tabling_until_a_coming_meeting_is_chosen_in_a_list(db_session, world, meeting, office):
@@ -53,8 +53,8 @@ def test_tabling_until_a_coming_meeting_is_chosen_in_a_list(db_session, world, m
         place="Norrsele",
     )
     db_session.commit()
-    place = about(db_session, meeting).place
-    page = send(office, f"{WRITE}/{place}/utfall", outcome="tabled", meeting="2017-02-24")
+    place = get_paragraph(db_session, meeting).place
+    page = submit_form(office, f"{WRITE}/{place}/utfall", outcome="tabled", meeting="2017-02-24")
     assert page.location.endswith(f"#rad-{place}")
     page = office.get(f"{WRITE}?oppen={place}")
     assert "Ärendet bordläggs till sammanträdet den 24 februari 2017." in page.words
@@ -64,53 +64,55 @@ def test_tabling_until_a_coming_meeting_is_chosen_in_a_list(db_session, world, m
     assert again.form()["until"] == ""
 
 
-def test_another_day_goes_before_the_list_and_comes_back_in_the_form(db_session, meeting, office):
-    place = about(db_session, meeting).place
-    send(office, f"{WRITE}/{place}/utfall", outcome="tabled", until="2017-03-01", meeting="skräp")
-    assert about(db_session, meeting).tabled_until == date(2017, 3, 1)
+def test_typed_date_overrides_the_meeting_list_and_is_shown_again(db_session, meeting, office):
+    place = get_paragraph(db_session, meeting).place
+    submit_form(
+        office, f"{WRITE}/{place}/utfall", outcome="tabled", until="2017-03-01", meeting="skräp"
+    )
+    assert get_paragraph(db_session, meeting).tabled_until == date(2017, 3, 1)
     assert office.get(f"{WRITE}/{place}/utfall").form()["until"] == "2017-03-01"
 
 
 def test_a_tabled_point_leaves_the_others_and_comes_back_in_the_form(
     db_session, world, meeting, office
 ):
-    one = about(db_session, meeting)
+    paragraph = get_paragraph(db_session, meeting)
     writing.save_paragraph(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,
-        paragraph_id=one.id,
-        version=one.version,
-        heading=one.heading,
+        paragraph_id=paragraph.id,
+        version=paragraph.version,
+        heading=paragraph.heading,
         clauses=["godkänna planen", "anta budgeten", "hyra lokaler"],
     )
     db_session.commit()
-    address = f"{WRITE}/{one.place}/utfall"
-    _, budget, premises = about(db_session, meeting).draft.parts
-    send(office, address, outcome="tabled", until="2017-03-01", part=[premises])
-    after = about(db_session, meeting)
+    url = f"{WRITE}/{paragraph.place}/utfall"
+    _, budget, premises = get_paragraph(db_session, meeting).draft.parts
+    submit_form(office, url, outcome="tabled", until="2017-03-01", part=[premises])
+    after = get_paragraph(db_session, meeting)
     assert after.clauses[:2] == ("godkänna planen", "anta budgeten")
     assert (after.outcome, after.tabled_until) == (Outcome.TABLED, date(2017, 3, 1))
-    assert office.get(address).form()["part"] == str(premises)
+    assert office.get(url).form()["part"] == str(premises)
 
-    send(office, address, part=[budget])
-    assert about(db_session, meeting).clauses == (
+    submit_form(office, url, part=[budget])
+    assert get_paragraph(db_session, meeting).clauses == (
         "godkänna planen",
         "bordlägga ärendet till den 1 mars 2017 i den del som gäller att anta budgeten",
         after.draft.parts[premises],
     )
     assert (
         "En del av ärendet bordläggs till den 1 mars 2017."
-        in office.get(f"{WRITE}?oppen={one.place}").words
+        in office.get(f"{WRITE}?oppen={paragraph.place}").words
     )
 
 
-def test_what_is_wrong_with_an_outcome_is_said_beside_the_field(db_session, meeting, office):
-    place = about(db_session, meeting).place
-    page = send(office, f"{WRITE}/{place}/utfall", outcome="referred_back")
+def test_invalid_outcome_shows_a_field_error(db_session, meeting, office):
+    place = get_paragraph(db_session, meeting).place
+    page = submit_form(office, f"{WRITE}/{place}/utfall", outcome="referred_back")
     assert page.status_code == 422
     assert "Skriv till vem eller varför ärendet återremitteras." in page.words
-    page = send(office, f"{WRITE}/{place}/utfall", outcome="")
+    page = submit_form(office, f"{WRITE}/{place}/utfall", outcome="")
     assert "Välj ett utfall." in page.words
     assert office.get(f"{WRITE}/99/utfall").status_code == 404
 
@@ -118,27 +120,27 @@ def test_what_is_wrong_with_an_outcome_is_said_beside_the_field(db_session, meet
 def test_rule_f13_without_quorum_the_page_offers_what_is_allowed(
     db_session, world, meeting, office
 ):
-    facts = cycle.facts(db_session, meeting)
-    for one in facts.attendees:
-        if one.seated and not one.chairs:
+    facts = cycle.load_minutes_facts(db_session, meeting)
+    for attendee in facts.attendees:
+        if attendee.seated and not attendee.chairs:
             changes.add_change(
                 db_session,
                 actor=cycle.office(world),
                 meeting=meeting,
-                attendance_id=one.id,
+                attendance_id=attendee.id,
                 kind=ChangeKind.ABSENT,
                 from_paragraph_id=facts.at(1).id,
                 to_paragraph_id=None,
             )
     db_session.commit()
-    place = about(db_session, meeting).place
+    place = get_paragraph(db_session, meeting).place
     page = office.get(f"{WRITE}/{place}/utfall")
     assert "är inte beslutsför i ärendet" in page.words
-    radios = [one for one in page.tree.iter("input") if one.get("name") == "outcome"]
+    radios = [element for element in page.tree.iter("input") if element.get("name") == "outcome"]
     offered = {radio.get("value") for radio in radios}
     assert offered == {"none", "tabled", "noted"}
     assert "Justera omedelbart" not in office.get(f"{WRITE}?oppen={place}").words
-    page = send(office, f"{WRITE}/{place}/omedelbart")
+    page = submit_form(office, f"{WRITE}/{place}/omedelbart")
     assert page.status_code == 422
     assert "kan inte justeras omedelbart" in page.words
 
@@ -146,72 +148,72 @@ def test_rule_f13_without_quorum_the_page_offers_what_is_allowed(
 def test_the_form_knows_its_paragraph_when_the_order_changes_meanwhile(
     db_session, world, meeting, office
 ):
-    one = about(db_session, meeting, "Förstudie")
-    form = office.get(f"{WRITE}/{one.place}/utfall").form() | {"outcome": "noted"}
+    paragraph = get_paragraph(db_session, meeting, "Förstudie")
+    form = office.get(f"{WRITE}/{paragraph.place}/utfall").form() | {"outcome": "noted"}
     writing.move_paragraph(
-        db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=one.id, step=-1
+        db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id, step=-1
     )
     db_session.commit()
-    office.post(f"{WRITE}/{one.place}/utfall", data=form)
-    assert about(db_session, meeting, "Förstudie").outcome is Outcome.NOTED
-    page = office.get(f"{WRITE}?oppen={one.place - 1}")
+    office.post(f"{WRITE}/{paragraph.place}/utfall", data=form)
+    assert get_paragraph(db_session, meeting, "Förstudie").outcome is Outcome.NOTED
+    page = office.get(f"{WRITE}?oppen={paragraph.place - 1}")
     assert "Ärende 6 på dagordningen behandlas före ärende 5." in page.words
 
 
 def test_an_adjournment_is_noted_from_the_paragraph_and_removed_again(db_session, meeting, office):
-    place = about(db_session, meeting).place
-    here = f"{WRITE}/{place}/ajournering"
-    assert f'href="{here}"' in office.get(f"{WRITE}?oppen={place}").text
-    form = office.get(here).form()
-    page = office.post(here, data=form | {"starts_at": "11.30", "ends_at": "12.30"})
+    place = get_paragraph(db_session, meeting).place
+    url = f"{WRITE}/{place}/ajournering"
+    assert f'href="{url}"' in office.get(f"{WRITE}?oppen={place}").text
+    form = office.get(url).form()
+    page = office.post(url, data=form | {"starts_at": "11.30", "ends_at": "12.30"})
     assert page.status_code == 303
     page = office.get(f"{WRITE}?oppen={place}")
     assert "Sammanträdet ajourneras kl. 11.30–12.30." in page.words
-    [one] = cycle.facts(db_session, meeting).breaks
-    remove = f"{here}/{one.id}/ta-bort"
+    [adjournment] = cycle.load_minutes_facts(db_session, meeting).breaks
+    remove = f"{url}/{adjournment.id}/ta-bort"
     assert office.post(remove, data=page.form(remove)).status_code == 303
     assert "ajourneras kl." not in office.get(f"{WRITE}?oppen={place}").words
 
 
-def test_an_adjournment_outside_the_meeting_is_refused_with_a_sentence(db_session, meeting, office):
-    place = about(db_session, meeting).place
-    page = send(office, f"{WRITE}/{place}/ajournering", starts_at="08.00", ends_at="09.30")
+def test_adjournment_outside_the_meeting_hours_shows_an_error(db_session, meeting, office):
+    place = get_paragraph(db_session, meeting).place
+    page = submit_form(office, f"{WRITE}/{place}/ajournering", starts_at="08.00", ends_at="09.30")
     assert page.status_code == 422
     assert "Sammanträdet öppnades kl. 09.00." in page.words
-    page = send(office, f"{WRITE}/{place}/ajournering", starts_at="13.30", ends_at="15.00")
+    page = submit_form(office, f"{WRITE}/{place}/ajournering", starts_at="13.30", ends_at="15.00")
     assert "Sammanträdet avslutades kl. 14.00." in page.words
 
 
 def test_doors_are_closed_and_opened_from_the_paragraph(db_session, meeting, office):
-    place = about(db_session, meeting).place
-    here = f"{WRITE}/{place}/dorrar"
+    place = get_paragraph(db_session, meeting).place
+    url = f"{WRITE}/{place}/dorrar"
     page = office.get(f"{WRITE}?oppen={place}")
-    office.post(here, data=page.form(here))
+    office.post(url, data=page.form(url))
     page = office.get(f"{WRITE}?oppen={place}")
     assert "Ärendet behandlas inom stängda dörrar." in page.words
-    office.post(here, data=page.form(here))
-    assert not about(db_session, meeting).behind_closed_doors
+    office.post(url, data=page.form(url))
+    assert not get_paragraph(db_session, meeting).behind_closed_doors
 
 
-def test_rule_imm_the_page_says_which_numbers_are_given_before_it_does(db_session, meeting, office):
-    place = about(db_session, meeting).place
-    here = f"{WRITE}/{place}/omedelbart"
-    page = office.get(here)
+def test_rule_imm_confirmation_page_shows_which_numbers_become_fixed(db_session, meeting, office):
+    place = get_paragraph(db_session, meeting).place
+    url = f"{WRITE}/{place}/omedelbart"
+    page = office.get(url)
     assert "Numren på §§ 1–5 ligger fast från nu." in page.words
     for _ in range(2):  # the second press does not undo the first
-        assert office.post(here, data=page.form()).status_code == 303
+        assert office.post(url, data=page.form()).status_code == 303
     page = office.get(f"{WRITE}?oppen={place}")
     assert "Paragrafen justeras omedelbart." in page.words
     assert f"{WRITE}/{place}/flytta" not in page.text
     page = office.get(f"{WRITE}?oppen={place + 1}")
     assert page.form(f"{WRITE}/{place + 1}/flytta")["do"] == "down"
 
-    page = office.get(here)
+    page = office.get(url)
     assert "Numret som den har fått ligger fast." in page.words
-    office.post(here, data=page.form())
-    one = about(db_session, meeting)
-    assert (one.at_once, one.numbered) == (False, True)
-    assert "ligger fast från nu" not in office.get(here).words
+    office.post(url, data=page.form())
+    paragraph = get_paragraph(db_session, meeting)
+    assert (paragraph.at_once, paragraph.numbered) == (False, True)
+    assert "ligger fast från nu" not in office.get(url).words
 
 
 def test_an_election_is_composed_and_added_to_the_decision(db_session, world, meeting, office):
@@ -223,50 +225,54 @@ def test_an_election_is_composed_and_added_to_the_decision(db_session, world, me
         kind=ItemKind.ELECTION,
     )
     db_session.commit()
-    place = about(db_session, meeting, "Val av vice").place
+    place = get_paragraph(db_session, meeting, "Val av vice").place
     assert "Anteckna valet" in office.get(f"{WRITE}?oppen={place}").words
-    page = send(office, f"{WRITE}/{place}/val", people="", office="")
+    page = submit_form(office, f"{WRITE}/{place}/val", people="", office="")
     assert page.status_code == 422
     assert "Skriv namnet på den som utses." in page.words
     values = {"people": "Karin Wallmark", "office": "vice ordförande", "last": "2018-12-31"}
-    page = send(office, f"{WRITE}/{place}/val", **values)
+    page = submit_form(office, f"{WRITE}/{place}/val", **values)
     assert "Ange också från vilken dag." in page.words
-    page = send(office, f"{WRITE}/{place}/val", **values, first="2017-01-01")
+    page = submit_form(office, f"{WRITE}/{place}/val", **values, first="2017-01-01")
     assert page.status_code == 303
-    assert about(db_session, meeting, "Val av vice").clauses == (
+    assert get_paragraph(db_session, meeting, "Val av vice").clauses == (
         "utse Karin Wallmark till vice ordförande för tiden 1 januari 2017–31 december 2018",
     )
 
 
-def test_what_the_agenda_asks_to_elect_stands_in_the_form(db_session, world, meeting, office):
-    one = about(db_session, meeting)
-    row = agenda_item(db_session, one.agenda_item_id)
+def test_election_form_is_prefilled_from_the_agenda(db_session, world, meeting, office):
+    paragraph = get_paragraph(db_session, meeting)
+    row = get_agenda_item(db_session, paragraph.agenda_item_id)
     row.election_of, row.election_term = "ombud", "för 2017"
     db_session.commit()
-    form = office.get(f"{WRITE}/{one.place}/val").form()
+    form = office.get(f"{WRITE}/{paragraph.place}/val").form()
     assert (form["office"], form["term"]) == ("ombud", "för 2017")
 
 
-def agenda_item(session, item_id):
-    found = session.get(AgendaItem, item_id)
-    assert found is not None
-    return found
+def get_agenda_item(session, item_id):
+    item = session.get(AgendaItem, item_id)
+    assert item is not None
+    return item
 
 
-def test_the_ruling_on_an_application_is_pointed_to_its_paragraph(db_session, world, as_user):
-    application = board.ready(db_session, world)
-    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
+def test_outcome_page_refers_application_rulings_to_the_paragraph(db_session, world, as_user):
+    application = board.create_ready_application(db_session, world)
+    meeting = board.summon_and_open(
+        db_session, world, board.place_on_agenda(db_session, world, application)
+    )
     db_session.commit()
-    rows = cycle.facts(db_session, meeting).paragraphs
-    one = next(p for p in rows if p.case_id == application.case_id)
+    rows = cycle.load_minutes_facts(db_session, meeting).paragraphs
+    paragraph = next(p for p in rows if p.case_id == application.case_id)
     day = meeting.held_on.isoformat()
-    page = as_user(world.director).get(f"/sammantraden/{day}/protokoll/skriv/{one.place}/utfall")
+    page = as_user(world.director).get(
+        f"/sammantraden/{day}/protokoll/skriv/{paragraph.place}/utfall"
+    )
     assert "Bifall och avslag anger du i paragrafen" in page.words
 
 
-def test_nothing_of_it_can_be_done_once_the_minutes_are_frozen(db_session, world, meeting, office):
+def test_outcome_pages_redirect_once_the_minutes_are_frozen(db_session, world, meeting, office):
     freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
-    place = about(db_session, meeting).place
+    place = get_paragraph(db_session, meeting).place
     for page in ("utfall", "ajournering", "omedelbart", "val"):
         assert office.get(f"{WRITE}/{place}/{page}").status_code == 303

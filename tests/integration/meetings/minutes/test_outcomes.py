@@ -22,46 +22,50 @@ from app.meetings.minutes.models import Adjournment, Paragraph
 from app.meetings.minutes.services import deliberating, freezing, outcomes, returning, writing
 from app.meetings.minutes.services.session import adjourn, remove_adjournment
 from tests.factories import board, cycle
-from tests.integration.meetings.minutes.deliberating_help import option_of
-from tests.integration.meetings.minutes.outcome_help import Held
+from tests.integration.meetings.minutes.deliberating_help import build_option
+from tests.integration.meetings.minutes.outcome_help import HeldMeeting
 
 NEXT = date(2017, 2, 24)
 
 
-def waiting(session):
+def list_waiting_matters(session):
     return session.scalars(select(WaitingMatter).order_by(WaitingMatter.id)).all()
 
 
-def test_tabling_until_a_meeting_writes_its_clause_and_its_day(held, world):
+def test_tabling_until_a_meeting_writes_its_clause_and_its_day(held_meeting, world):
     agenda_services.create_meeting(
-        held.session,
-        actor=held.actor,
+        held_meeting.session,
+        actor=held_meeting.actor,
         body_id=world.board.id,
         held_on=NEXT,
         starts_at=time(9),
         ends_at=time(15),
         place="Norrsele",
     )
-    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT, reason="behövs inte")
+    held_meeting.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT, reason="behövs inte")
 
-    row = held.row()
+    row = held_meeting.row()
     assert (row.outcome, row.tabled_until, row.outcome_reason) == (Outcome.TABLED, NEXT, "")
-    assert held.about("Förlängning").clauses == (
+    assert held_meeting.about("Förlängning").clauses == (
         "bordlägga ärendet till sammanträdet den 24 februari 2017",
     )
-    assert "bordläggs" in audit_log.list_entries(held.session, row)[0].sentence
+    assert "bordläggs" in audit_log.list_entries(held_meeting.session, row)[0].sentence
 
-    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=date(2017, 3, 1))
-    assert held.about("Förlängning").clauses == ("bordlägga ärendet till den 1 mars 2017",)
+    held_meeting.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=date(2017, 3, 1))
+    assert held_meeting.about("Förlängning").clauses == ("bordlägga ärendet till den 1 mars 2017",)
 
 
-def test_deciding_after_all_brings_the_proposal_back_and_forgets_the_rest(held):
-    held.do(outcomes.set_outcome, outcome=Outcome.REFERRED_BACK, reason="för ny beredning")
-    assert held.row().outcome_reason == "för ny beredning"
-    held.do(outcomes.set_outcome, outcome=Outcome.DECIDED)
-    one = held.about("Förlängning")
-    assert one.clauses == one.proposal
-    assert (one.outcome, one.outcome_reason, one.tabled_until) == (Outcome.DECIDED, "", None)
+def test_deciding_after_all_brings_the_proposal_back_and_forgets_the_rest(held_meeting):
+    held_meeting.do(outcomes.set_outcome, outcome=Outcome.REFERRED_BACK, reason="för ny beredning")
+    assert held_meeting.row().outcome_reason == "för ny beredning"
+    held_meeting.do(outcomes.set_outcome, outcome=Outcome.DECIDED)
+    paragraph = held_meeting.about("Förlängning")
+    assert paragraph.clauses == paragraph.proposal
+    assert (paragraph.outcome, paragraph.outcome_reason, paragraph.tabled_until) == (
+        Outcome.DECIDED,
+        "",
+        None,
+    )
 
 
 @pytest.mark.parametrize(
@@ -71,29 +75,31 @@ def test_deciding_after_all_brings_the_proposal_back_and_forgets_the_rest(held):
         ({"outcome": Outcome.TABLED, "until": cycle.HELD}, "outcome.day_passed", "until"),
     ],
 )
-def test_an_outcome_that_lacks_something_is_refused(held, values, code, field):
+def test_an_outcome_that_lacks_something_is_refused(held_meeting, values, code, field):
     with pytest.raises(DomainError) as refused:
-        held.do(outcomes.set_outcome, **values)
+        held_meeting.do(outcomes.set_outcome, **values)
     assert (refused.value.code, refused.value.field) == (code, field)
 
 
-def test_rule_f13_without_quorum_only_tabling_and_noting_are_taken(held):
-    held.without_quorum()
+def test_rule_f13_without_quorum_only_tabling_and_noting_are_taken(held_meeting):
+    held_meeting.without_quorum()
     for outcome in set(Outcome) - {Outcome.NONE, Outcome.TABLED, Outcome.NOTED}:
         with pytest.raises(DomainError) as refused:
-            held.do(outcomes.set_outcome, outcome=outcome, reason="för ny beredning")
+            held_meeting.do(outcomes.set_outcome, outcome=outcome, reason="för ny beredning")
         assert refused.value.code == "outcome.no_quorum"
-    held.do(outcomes.set_outcome, outcome=Outcome.TABLED)
-    assert held.row().outcome is Outcome.TABLED
+    held_meeting.do(outcomes.set_outcome, outcome=Outcome.TABLED)
+    assert held_meeting.row().outcome is Outcome.TABLED
     with pytest.raises(DomainError) as refused:
-        held.do(freezing.declare_immediate)
+        held_meeting.do(freezing.declare_immediate)
     assert refused.value.code == "immediate.no_quorum"
 
 
-def test_a_matter_that_is_taken_off_says_so_and_freezes_without_a_decision(held):
-    held.do(outcomes.set_outcome, outcome=Outcome.WITHDRAWN)
-    assert held.about("Förlängning").clauses == ()
-    version = freezing.freeze_minutes(held.session, actor=held.actor, meeting=held.meeting)
+def test_a_matter_that_is_taken_off_says_so_and_freezes_without_a_decision(held_meeting):
+    held_meeting.do(outcomes.set_outcome, outcome=Outcome.WITHDRAWN)
+    assert held_meeting.about("Förlängning").clauses == ()
+    version = freezing.freeze_minutes(
+        held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting
+    )
     frozen = next(
         row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"]
     )
@@ -101,30 +107,32 @@ def test_a_matter_that_is_taken_off_says_so_and_freezes_without_a_decision(held)
     assert frozen["beslut"] == []
 
 
-def test_what_was_tabled_waits_for_a_meeting_once_when_the_minutes_are_attested(held):
-    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT)
-    held.do(outcomes.set_outcome, "Förstudie", outcome=Outcome.NOTED)
-    freezing.freeze_minutes(held.session, actor=held.actor, meeting=held.meeting)
-    assert waiting(held.session) == []
-    held.attested()
+def test_tabled_matter_is_queued_once_when_the_minutes_are_attested(held_meeting):
+    held_meeting.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT)
+    held_meeting.do(outcomes.set_outcome, "Förstudie", outcome=Outcome.NOTED)
+    freezing.freeze_minutes(
+        held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting
+    )
+    assert list_waiting_matters(held_meeting.session) == []
+    held_meeting.attested()
 
-    one = held.about("Förlängning")
-    [matter] = waiting(held.session)
+    paragraph = held_meeting.about("Förlängning")
+    [matter] = list_waiting_matters(held_meeting.session)
     assert matter.reason is WaitingReason.TABLED
     assert matter.kind is ItemKind.DECISION
-    assert (matter.heading, matter.case_id) == (one.heading, one.case_id)
-    assert tuple(matter.clauses) == one.proposal
-    assert (matter.not_before, matter.source) == (NEXT, f"paragraph:{one.id}")
-    assert matter.told == f"{one.label}, 18 november 2016"
+    assert (matter.heading, matter.case_id) == (paragraph.heading, paragraph.case_id)
+    assert tuple(matter.clauses) == paragraph.proposal
+    assert (matter.not_before, matter.source) == (NEXT, f"paragraph:{paragraph.id}")
+    assert matter.told == f"{paragraph.label}, 18 november 2016"
 
-    returning.queue_postponed(held.session, held.facts, one)
-    assert waiting(held.session) == [matter]
+    returning.queue_postponed(held_meeting.session, held_meeting.facts, paragraph)
+    assert list_waiting_matters(held_meeting.session) == [matter]
 
 
-def test_what_was_referred_back_waits_without_a_proposal(held):
-    held.do(outcomes.set_outcome, outcome=Outcome.REFERRED_BACK, reason="för ny beredning")
-    held.attested()
-    [matter] = waiting(held.session)
+def test_matter_referred_back_is_queued_without_a_proposal(held_meeting):
+    held_meeting.do(outcomes.set_outcome, outcome=Outcome.REFERRED_BACK, reason="för ny beredning")
+    held_meeting.attested()
+    [matter] = list_waiting_matters(held_meeting.session)
     assert (matter.reason, matter.clauses) == (WaitingReason.REFERRED_BACK, [])
     assert matter.not_before is None
 
@@ -136,15 +144,15 @@ def test_what_was_referred_back_waits_without_a_proposal(held):
         (DecisionKind.REFER_BACK, {"refer_to": "för ny beredning"}, Outcome.REFERRED_BACK),
     ],
 )
-def test_an_application_that_is_put_off_comes_back_by_its_own_way_and_only_once(
+def test_postponed_application_changes_state_instead_of_being_queued(
     db_session, world, kind, values, outcome
 ):
-    application = board.decided(db_session, world, kind, **values)
-    about = select(Paragraph).where(Paragraph.case_id == application.case_id)
-    row = db_session.scalars(about).one()
+    application = board.create_decided_application(db_session, world, kind, **values)
+    query = select(Paragraph).where(Paragraph.case_id == application.case_id)
+    row = db_session.scalars(query).one()
     assert (row.outcome, row.tabled_until) == (outcome, values.get("table_to"))
     assert application.state is not ApplicationState.ON_AGENDA
-    assert waiting(db_session) == []
+    assert list_waiting_matters(db_session) == []
 
 
 @pytest.mark.parametrize(
@@ -157,88 +165,111 @@ def test_an_application_that_is_put_off_comes_back_by_its_own_way_and_only_once(
 def test_an_application_follows_the_outcome_of_its_paragraph_whatever_was_stated_before(
     db_session, world, outcome, stated, state
 ):
-    application = board.ready(db_session, world)
-    meeting = board.opened(db_session, world, board.placed(db_session, world, application))
+    application = board.create_ready_application(db_session, world)
+    meeting = board.summon_and_open(
+        db_session, world, board.place_on_agenda(db_session, world, application)
+    )
     if stated:
-        board.state(db_session, world, application)
-    here = Held(db_session, world, meeting)
-    one = next(p for p in here.facts.paragraphs if p.case_id == application.case_id)
-    about = {"actor": here.actor, "meeting": meeting, "paragraph_id": one.id}
-    outcomes.set_outcome(db_session, outcome=outcome, reason="för ny beredning", **about)
-    board.attested(db_session, world, meeting)
+        board.enter_ruling(db_session, world, application)
+    driver = HeldMeeting(db_session, world, meeting)
+    paragraph = next(p for p in driver.facts.paragraphs if p.case_id == application.case_id)
+    common_args = {"actor": driver.actor, "meeting": meeting, "paragraph_id": paragraph.id}
+    outcomes.set_outcome(db_session, outcome=outcome, reason="för ny beredning", **common_args)
+    board.close_and_attest(db_session, world, meeting)
     assert (application.state, application.outcome) == (state, None)
-    assert waiting(db_session) == []
+    assert list_waiting_matters(db_session) == []
 
 
-def test_a_paragraph_without_a_case_comes_back_too(held):
-    held.do(outcomes.set_outcome, "Förstudie", outcome=Outcome.TABLED)
-    held.attested()
-    [matter] = waiting(held.session)
+def test_a_paragraph_without_a_case_comes_back_too(held_meeting):
+    held_meeting.do(outcomes.set_outcome, "Förstudie", outcome=Outcome.TABLED)
+    held_meeting.attested()
+    [matter] = list_waiting_matters(held_meeting.session)
     assert (matter.heading, matter.case_id) == ("Förstudie om psykisk hälsa", None)
 
 
-def test_a_motion_to_table_that_won_keeps_the_outcome_and_takes_the_day(held):
-    mover = next(each.id for each in held.facts.attendees if each.chairs)
-    motion = held.do(deliberating.save_motion, motion=MotionFacts(0, MotionKind.TABLING, (mover,)))
-    finding = PropositionFacts(0, winner=option_of(motion), loser=TODAY)
-    held.do(deliberating.save_proposition, proposition=finding)
+def test_a_motion_to_table_that_won_keeps_the_outcome_and_takes_the_day(held_meeting):
+    mover = next(each.id for each in held_meeting.facts.attendees if each.chairs)
+    motion = held_meeting.do(
+        deliberating.save_motion, motion=MotionFacts(0, MotionKind.TABLING, (mover,))
+    )
+    finding = PropositionFacts(0, winner=build_option(motion), loser=TODAY)
+    held_meeting.do(deliberating.save_proposition, proposition=finding)
 
     with pytest.raises(DomainError, match=r"decision\.set_by_motion"):
-        held.do(outcomes.set_outcome, outcome=Outcome.DECIDED)
-    held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT)
+        held_meeting.do(outcomes.set_outcome, outcome=Outcome.DECIDED)
+    held_meeting.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT)
 
-    paragraph = held.about("Förlängning")
+    paragraph = held_meeting.about("Förlängning")
     assert (paragraph.outcome, paragraph.tabled_until) == (Outcome.TABLED, NEXT)
     assert paragraph.draft.postponements == ()
 
 
-def test_the_database_itself_lets_only_what_is_tabled_wait(held):
-    row = held.row()
+def test_database_allows_a_tabled_until_date_only_when_tabled(held_meeting):
+    row = held_meeting.row()
     row.tabled_until = NEXT
     with pytest.raises(IntegrityError):
-        held.session.flush()
+        held_meeting.session.flush()
 
 
 # Closed doors and adjournments
 
 
-def test_closed_doors_are_told_first_of_all(held):
+def test_closed_doors_are_the_first_note_of_the_paragraph(held_meeting):
     for closed in (True, True):
-        held.do(outcomes.set_closed_doors, closed=closed)
-    assert held.row().behind_closed_doors
-    version = freezing.freeze_minutes(held.session, actor=held.actor, meeting=held.meeting)
+        held_meeting.do(outcomes.set_closed_doors, closed=closed)
+    assert held_meeting.row().behind_closed_doors
+    version = freezing.freeze_minutes(
+        held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting
+    )
     frozen = next(
         row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"]
     )
     assert frozen["narvaro"][0] == "Ärendet behandlas inom stängda dörrar."
-    events = [event.sentence for event in audit_log.list_entries(held.session, held.row())]
+    events = [
+        event.sentence for event in audit_log.list_entries(held_meeting.session, held_meeting.row())
+    ]
     assert events.count("angav att ärendet behandlas inom stängda dörrar") == 1
 
 
-def test_doors_can_be_opened_again(held):
-    held.do(outcomes.set_closed_doors, closed=True)
-    held.do(outcomes.set_closed_doors, closed=False)
-    assert not held.row().behind_closed_doors
+def test_doors_can_be_opened_again(held_meeting):
+    held_meeting.do(outcomes.set_closed_doors, closed=True)
+    held_meeting.do(outcomes.set_closed_doors, closed=False)
+    assert not held_meeting.row().behind_closed_doors
 
 
-def test_an_adjournment_is_told_at_its_paragraph_and_can_be_taken_out(held):
-    made = held.do(adjourn, starts_at=time(11, 30), ends_at=time(12, 30))
-    held.session.flush()
-    assert [(b.starts_at, b.place) for b in held.facts.breaks] == [
-        (time(11, 30), held.about("Förlängning").place)
+def test_adjournment_is_noted_at_its_paragraph_and_can_be_removed(held_meeting):
+    adjournment = held_meeting.do(adjourn, starts_at=time(11, 30), ends_at=time(12, 30))
+    held_meeting.session.flush()
+    assert [(b.starts_at, b.place) for b in held_meeting.facts.breaks] == [
+        (time(11, 30), held_meeting.about("Förlängning").place)
     ]
-    version = freezing.freeze_minutes(held.session, actor=held.actor, meeting=held.meeting)
+    version = freezing.freeze_minutes(
+        held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting
+    )
     frozen = next(
         row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"]
     )
     assert "Sammanträdet ajourneras kl. 11.30–12.30." in frozen["narvaro"]
     with pytest.raises(DomainError):
         remove_adjournment(
-            held.session, actor=held.actor, meeting=held.meeting, adjournment_id=made.id
+            held_meeting.session,
+            actor=held_meeting.actor,
+            meeting=held_meeting.meeting,
+            adjournment_id=adjournment.id,
         )
-    services.unlock_minutes(held.session, actor=held.actor, meeting=held.meeting, reason="Fel tid")
-    remove_adjournment(held.session, actor=held.actor, meeting=held.meeting, adjournment_id=made.id)
-    assert held.facts.breaks == ()
+    services.unlock_minutes(
+        held_meeting.session,
+        actor=held_meeting.actor,
+        meeting=held_meeting.meeting,
+        reason="Fel tid",
+    )
+    remove_adjournment(
+        held_meeting.session,
+        actor=held_meeting.actor,
+        meeting=held_meeting.meeting,
+        adjournment_id=adjournment.id,
+    )
+    assert held_meeting.facts.breaks == ()
 
 
 @pytest.mark.parametrize(
@@ -250,37 +281,49 @@ def test_an_adjournment_is_told_at_its_paragraph_and_can_be_taken_out(held):
         (time(10), time(10, 30), "break.overlaps", "starts_at"),
     ],
 )
-def test_an_adjournment_outside_the_meeting_or_told_twice_is_refused(held, start, end, code, field):
-    held.do(adjourn, starts_at=time(10, 15), ends_at=time(10, 45))
+def test_out_of_hours_backwards_or_overlapping_adjournment_is_refused(
+    held_meeting, start, end, code, field
+):
+    held_meeting.do(adjourn, starts_at=time(10, 15), ends_at=time(10, 45))
     with pytest.raises(DomainError) as refused:
-        held.do(adjourn, starts_at=start, ends_at=end)
+        held_meeting.do(adjourn, starts_at=start, ends_at=end)
     assert (refused.value.code, refused.value.field) == (code, field)
 
 
-def test_another_meetings_adjournment_is_not_found(held, world):
-    other = Held(held.session, world, cycle.drafted(held.session, world, date(2016, 12, 9)))
-    made = other.do(adjourn, starts_at=time(10), ends_at=time(11))
-    held.session.flush()
+def test_another_meetings_adjournment_is_not_found(held_meeting, world):
+    other = HeldMeeting(
+        held_meeting.session,
+        world,
+        cycle.create_closed_meeting(held_meeting.session, world, date(2016, 12, 9)),
+    )
+    adjournment = other.do(adjourn, starts_at=time(10), ends_at=time(11))
+    held_meeting.session.flush()
     with pytest.raises(NotFound):
         remove_adjournment(
-            held.session, actor=held.actor, meeting=held.meeting, adjournment_id=made.id
+            held_meeting.session,
+            actor=held_meeting.actor,
+            meeting=held_meeting.meeting,
+            adjournment_id=adjournment.id,
         )
 
 
-def test_a_paragraph_with_an_adjournment_is_not_removed(held):
-    held.do(adjourn, starts_at=time(10), ends_at=time(11))
-    held.session.flush()
+def test_a_paragraph_with_an_adjournment_is_not_removed(held_meeting):
+    held_meeting.do(adjourn, starts_at=time(10), ends_at=time(11))
+    held_meeting.session.flush()
     with pytest.raises(DomainError) as refused:
-        held.do(writing.remove_paragraph)
+        held_meeting.do(writing.remove_paragraph)
     assert refused.value.code == "minutes.has_break"
 
 
-def test_the_database_itself_refuses_an_adjournment_that_takes_no_time(held):
-    one = held.about("Förlängning")
-    held.session.add(
+def test_the_database_itself_refuses_an_adjournment_that_takes_no_time(held_meeting):
+    paragraph = held_meeting.about("Förlängning")
+    held_meeting.session.add(
         Adjournment(
-            meeting_id=held.meeting.id, paragraph_id=one.id, starts_at=time(12), ends_at=time(12)
+            meeting_id=held_meeting.meeting.id,
+            paragraph_id=paragraph.id,
+            starts_at=time(12),
+            ends_at=time(12),
         )
     )
     with pytest.raises(IntegrityError):
-        held.session.flush()
+        held_meeting.session.flush()

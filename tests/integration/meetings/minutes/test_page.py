@@ -10,83 +10,83 @@ from app.meetings.minutes.models import Attendance
 from app.meetings.minutes.services import writing
 
 WRITE = "/sammantraden/2016-11-18/protokoll/skriv"
-BUDGET = 6  # the place of a § with three proposed att-satser
+BUDGET_PLACE = 6  # the place of a § with three proposed att-satser
 
 
-def forms_of(page, action):
+def list_forms(page, action):
     forms = (form for form in page.tree.iter("form") if form.get("action") == f"{WRITE}/{action}")
     return list(forms)
 
 
-def offered(page):
+def map_shortcuts(page):
     """Map the id of each § that has a button to what the button does."""
     return {
         int(form.find("input[@name='paragraph']").get("value")): form.find("button").get("value")
-        for form in forms_of(page, "klar")
+        for form in list_forms(page, "klar")
     }
 
 
-def press(office, paragraph, shortcut=Shortcut.AS_PROPOSED):
+def press_shortcut(office, paragraph, shortcut=Shortcut.AS_PROPOSED):
     return office.post(f"{WRITE}/klar", data={"paragraph": paragraph.id, "do": shortcut})
 
 
-def serving(opened, place):
+def map_serving_to_replaced(opened, place):
     return {
         service.person.id: service.replaces and service.replaces.id
         for service in opened.facts.table.serving(place)
     }
 
 
-def tick(office, person_id, *, present):
+def mark_presence(office, person_id, *, present):
     data = {"changed": person_id, "present": [person_id] if present else []}
     assert office.post(f"{WRITE}/narvaro", data=data).status_code == 303
 
 
-def test_as_proposed_decides_leads_to_the_next_paragraph_and_can_be_taken_back(office, opened):
-    before = opened.facts.at(BUDGET)
+def test_as_proposed_decides_moves_to_the_next_paragraph_and_can_be_undone(office, opened):
+    before = opened.facts.at(BUDGET_PLACE)
 
-    response = press(office, before)
+    response = press_shortcut(office, before)
 
-    decided = opened.facts.at(BUDGET)
+    decided = opened.facts.at(BUDGET_PLACE)
     assert (decided.outcome, decided.clauses) == (Outcome.DECIDED, before.proposal)
-    assert response.location.endswith(f"#rad-{BUDGET + 1}")
+    assert response.location.endswith(f"#rad-{BUDGET_PLACE + 1}")
     page = office.get(response.location)
-    assert before.id not in offered(page)
-    (undo,) = forms_of(page, "angra")
+    assert before.id not in map_shortcuts(page)
+    (undo,) = list_forms(page, "angra")
     office.post(f"{WRITE}/angra", data={"paragraph": undo.find("button").get("value")})
-    restored = opened.facts.at(BUDGET)
+    restored = opened.facts.at(BUDGET_PLACE)
     assert (restored.outcome, restored.clauses) == (Outcome.NONE, before.proposal)
-    assert offered(office.get(WRITE))[before.id] == Shortcut.AS_PROPOSED
+    assert map_shortcuts(office.get(WRITE))[before.id] == Shortcut.AS_PROPOSED
 
 
 @pytest.mark.parametrize("change", ["typed", "motion"])
 def test_a_button_from_an_older_page_never_decides_what_has_changed(office, opened, change):
-    paragraph, address = opened.facts.at(BUDGET), f"{WRITE}/{BUDGET}"
+    paragraph, address = opened.facts.at(BUDGET_PLACE), f"{WRITE}/{BUDGET_PLACE}"
     if change == "typed":
-        form = office.get(f"{WRITE}?oppen={BUDGET}").form(address)
+        form = office.get(f"{WRITE}?oppen={BUDGET_PLACE}").form(address)
         office.post(address, data=form | {"clauses-0": "avslå budgeten"})
     else:
         motion = {"movers": [opened.attendee("karin")], "kind": "rejection"}
         office.post(f"{address}/yrkande", data=office.get(f"{address}/yrkande").form() | motion)
-    changed = opened.facts.at(BUDGET)
-    assert paragraph.id not in offered(office.get(WRITE))
+    changed = opened.facts.at(BUDGET_PLACE)
+    assert paragraph.id not in map_shortcuts(office.get(WRITE))
 
-    press(office, paragraph)
+    press_shortcut(office, paragraph)
     office.post(f"{WRITE}/klara", data={"paragraph": paragraph.id})
     office.post(f"{WRITE}/angra", data={"paragraph": paragraph.id})
 
-    assert opened.facts.at(BUDGET) == changed
+    assert opened.facts.at(BUDGET_PLACE) == changed
 
 
 def test_one_press_finishes_the_paragraphs_that_it_lists_and_no_others(office, opened):
     facts = opened.facts
-    listed = offered(office.get(WRITE))
+    listed = map_shortcuts(office.get(WRITE))
     assert len(listed) > 3
-    del listed[facts.at(BUDGET).id]
+    del listed[facts.at(BUDGET_PLACE).id]
 
     office.post(f"{WRITE}/klara", data={"paragraph": list(listed)})
 
-    assert offered(office.get(WRITE)).keys() == {facts.at(BUDGET).id}
+    assert map_shortcuts(office.get(WRITE)).keys() == {facts.at(BUDGET_PLACE).id}
     for before, after in zip(facts.paragraphs, opened.facts.paragraphs, strict=True):
         if before.id not in listed:
             assert after == before
@@ -94,7 +94,7 @@ def test_one_press_finishes_the_paragraphs_that_it_lists_and_no_others(office, o
             assert (after.outcome, after.clauses) == (Outcome.DECIDED, before.proposal)
 
 
-def test_other_questions_are_closed_with_a_sentence(office, opened, db_session):
+def test_no_questions_shortcut_writes_the_standard_text(office, opened, db_session):
     facts = opened.facts
     last = facts.paragraphs[-1]
     row = queries.get_paragraph(db_session, last.id)
@@ -102,17 +102,17 @@ def test_other_questions_are_closed_with_a_sentence(office, opened, db_session):
     db_session.commit()
     assert find_shortcut(opened.facts, opened.facts.by_id(last.id)) is Shortcut.NO_QUESTIONS
 
-    press(office, last, Shortcut.NO_QUESTIONS)
+    press_shortcut(office, last, Shortcut.NO_QUESTIONS)
 
     assert opened.facts.by_id(last.id).background == NO_OTHER_QUESTIONS
 
 
-def test_the_attester_is_chosen_in_the_clause_among_those_who_serve(office, opened):
+def test_attester_is_chosen_in_the_clause_among_serving_members(office, opened):
     facts = opened.facts
     election = next(p for p in facts.paragraphs if p.standing is StandingPart.ATTESTERS)
-    (form,) = forms_of(office.get(WRITE), "justerare")
+    (form,) = list_forms(office.get(WRITE), "justerare")
     choices = {int(o.get("value")) for o in form.iter("option") if o.get("value")}
-    assert choices == serving(opened, election.place).keys() - {facts.chair.id}
+    assert choices == map_serving_to_replaced(opened, election.place).keys() - {facts.chair.id}
 
     office.post(f"{WRITE}/justerare", data={"attester": opened.attendee("karin")})
 
@@ -146,39 +146,39 @@ def test_a_substitute_who_is_ticked_serves_for_her_own_absent_member(
     member, substitute = pair
     ticks = [(substitute, True), (member, False)]
     for person, present in ticks if substitute_first else reversed(ticks):
-        tick(office, person, present=present)
-    assert serving(opened, 1)[substitute] == member
+        mark_presence(office, person, present=present)
+    assert map_serving_to_replaced(opened, 1)[substitute] == member
 
-    tick(office, member, present=True)
+    mark_presence(office, member, present=True)
 
-    assert substitute not in serving(opened, 1)
+    assert substitute not in map_serving_to_replaced(opened, 1)
 
 
 def test_leaving_holds_from_that_paragraph_and_the_substitute_takes_over(office, opened, pair):
     member, substitute = pair
-    tick(office, substitute, present=True)
-    address = f"{WRITE}/{BUDGET}/kom-eller-gick"
+    mark_presence(office, substitute, present=True)
+    address = f"{WRITE}/{BUDGET_PLACE}/kom-eller-gick"
 
     form = office.get(address).form() | {"person": member, "movement": "left_before"}
     assert office.post(address, data=form).status_code == 303
 
-    assert member in serving(opened, BUDGET - 1)
-    assert substitute not in serving(opened, BUDGET - 1)
-    assert member not in serving(opened, BUDGET)
-    assert serving(opened, BUDGET)[substitute] == member
+    assert member in map_serving_to_replaced(opened, BUDGET_PLACE - 1)
+    assert substitute not in map_serving_to_replaced(opened, BUDGET_PLACE - 1)
+    assert member not in map_serving_to_replaced(opened, BUDGET_PLACE)
+    assert map_serving_to_replaced(opened, BUDGET_PLACE)[substitute] == member
 
 
 def test_ticks_from_an_older_page_leave_other_ticks_alone(office, opened, pair):
     member, substitute = pair
     older = office.get(WRITE).form(f"{WRITE}/narvaro")
-    tick(office, member, present=False)
+    mark_presence(office, member, present=False)
 
     office.post(f"{WRITE}/narvaro", data=older | {"present": [*older["present"], substitute]})
 
-    assert serving(opened, 1)[substitute] == member
+    assert map_serving_to_replaced(opened, 1)[substitute] == member
 
 
-@pytest.mark.parametrize("query", ["", f"?oppen={BUDGET}", f"/{BUDGET}/yrkande"])
+@pytest.mark.parametrize("query", ["", f"?oppen={BUDGET_PLACE}", f"/{BUDGET_PLACE}/yrkande"])
 def test_the_statements_do_not_grow_with_the_paragraphs(
     office, opened, db_session, counting, query
 ):

@@ -16,23 +16,23 @@ from app.meetings.minutes.routes import problems
 from app.meetings.minutes.services import freezing, session, writing
 from tests.factories import cycle
 from tests.factories import meetings as make
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 
 DAY = "/sammantraden/2016-11-18"
 ROOT = Path(__file__).parents[4]
 DOMAIN = ROOT / "app/meetings/minutes/domain"
 SERVICES = ("app/meetings/minutes/services/rulings.py", "app/decisions/assignments/services.py")
-FOCUSED = ("input", "select", "textarea", "button", "a")
+FOCUSABLE_TAGS = ("input", "select", "textarea", "button", "a")
 
 
-def takes_focus(page, anchor):
+def is_focusable(page, anchor):
     """Return whether the element with this id can receive focus."""
-    found = re.search(rf'<(\w+)[^>]*\bid="{re.escape(anchor)}"[^>]*>', page.text)
-    assert found, f"{anchor} is not on the page"
-    return found[1] in FOCUSED or "tabindex" in found[0]
+    match = re.search(rf'<(\w+)[^>]*\bid="{re.escape(anchor)}"[^>]*>', page.text)
+    assert match, f"{anchor} is not on the page"
+    return match[1] in FOCUSABLE_TAGS or "tabindex" in match[0]
 
 
-def problem(place, code="freeze.other", **values):
+def build_problem(place, code="freeze.other", **values):
     return Problem(code, 1, "Något saknas.", place, **values)
 
 
@@ -40,16 +40,16 @@ def problem(place, code="freeze.other", **values):
 def test_rule_k6_every_place_has_a_page_where_something_takes_focus(
     app, db_session, world, as_user, place
 ):
-    meeting = cycle.summoned(db_session, world)
+    meeting = cycle.create_summoned_meeting(db_session, world)
     session.open_meeting(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
     with app.test_request_context():
-        address, _, anchor = problems.build_fix_url(cycle.HELD, problem(place)).partition("#")
+        address, _, anchor = problems.build_fix_url(cycle.HELD, build_problem(place)).partition("#")
 
     page = as_user(world.director).get(address)
 
     assert page.status_code == 200
-    assert takes_focus(page, anchor)
+    assert is_focusable(page, anchor)
 
 
 @pytest.mark.parametrize("code", sorted(problems.ANCHORS))
@@ -62,8 +62,8 @@ def test_rule_k6_every_anchor_of_a_code_is_named_by_a_rule(code):
     assert f'"{code}"' in texts or f'"freeze.{code}"' in texts
 
 
-def test_rule_k6_what_concerns_one_person_leads_to_that_person(app, db_session, world, as_user):
-    meeting = cycle.drafted(db_session, world)
+def test_rule_k6_problem_about_an_attendee_links_to_that_attendee(app, db_session, world, as_user):
+    meeting = cycle.create_closed_meeting(db_session, world)
     attester = db_session.scalars(
         Attendance.__table__.select().where(Attendance.person_id == world.board_users[2].person_id)
     ).one()
@@ -72,32 +72,34 @@ def test_rule_k6_what_concerns_one_person_leads_to_that_person(app, db_session, 
 
     for place in (FixLocation.ATTENDANCE, FixLocation.DISTANCE):
         with app.test_request_context():
-            found = problem(place, attendee_id=attester)
-            address, _, anchor = problems.build_fix_url(meeting.held_on, found).partition("#")
-        page = office.get(address)
+            attendee_problem = build_problem(place, attendee_id=attester)
+            url, _, anchor = problems.build_fix_url(meeting.held_on, attendee_problem).partition(
+                "#"
+            )
+        page = office.get(url)
         assert anchor == f"person-{attester}"
-        assert takes_focus(page, anchor)
+        assert is_focusable(page, anchor)
 
 
 def test_rule_num_the_earlier_minutes_that_should_be_frozen_first_are_a_click_away(
     db_session, world, as_user
 ):
     for held_on in (date(2015, 12, 4), date(2016, 9, 8), cycle.HELD, date(2016, 12, 9)):
-        meeting = cycle.drafted(db_session, world, held_on)
-    cycle.frozen(db_session, world, date(2016, 10, 18))  # has its numbers
+        meeting = cycle.create_closed_meeting(db_session, world, held_on)
+    cycle.create_frozen_minutes(db_session, world, date(2016, 10, 18))  # has its numbers
     db_session.commit()
     office = as_user(world.director)
     page = office.get(f"/sammantraden/{meeting.held_on}/las")
     links = re.findall(r'href="/sammantraden/([-0-9]+)/protokoll/skriv\?oppen=1#rader"', page.text)
 
     assert links == ["2016-09-08", str(cycle.HELD)]
-    assert takes_focus(office.get(f"/sammantraden/{links[0]}/protokoll/skriv?oppen=1"), "rader")
+    assert is_focusable(office.get(f"/sammantraden/{links[0]}/protokoll/skriv?oppen=1"), "rader")
 
 
 def test_an_earlier_meeting_that_was_never_held_is_pointed_out(db_session, world, as_user):
     for held_on in (date(2016, 9, 8), date(2016, 12, 9)):
         make.create_meeting(db_session, world, held_on=held_on)
-    cycle.drafted(db_session, world)
+    cycle.create_closed_meeting(db_session, world)
     db_session.commit()
 
     page = as_user(world.director).get(f"{DAY}/las")
@@ -106,20 +108,24 @@ def test_an_earlier_meeting_that_was_never_held_is_pointed_out(db_session, world
     assert "9 december" not in page.words
 
 
-@kept
-def spoiled(db_session, world):
+@cached_factory
+def draft_incomplete_minutes(db_session, world):
     """Draft minutes that lack an attester, a decision and a place of attestation."""
-    meeting = cycle.drafted(db_session, world)
+    meeting = cycle.create_closed_meeting(db_session, world)
     db_session.execute(update(Attendance).values(attests=False))
     db_session.execute(update(Minutes).values(attestation_place=""))
-    one = next(p for p in cycle.facts(db_session, meeting).paragraphs if "Förlängning" in p.heading)
+    paragraph = next(
+        p
+        for p in cycle.load_minutes_facts(db_session, meeting).paragraphs
+        if "Förlängning" in p.heading
+    )
     writing.save_paragraph(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,
-        paragraph_id=one.id,
-        version=one.version,
-        heading=one.heading,
+        paragraph_id=paragraph.id,
+        version=paragraph.version,
+        heading=paragraph.heading,
         background="",
         clauses=[],
         notes="",
@@ -132,29 +138,27 @@ def spoiled(db_session, world):
 def test_rule_k6_the_editor_and_the_freezing_page_lead_to_every_place(
     app, db_session, world, as_user
 ):
-    meeting = spoiled(db_session, world)
-    found = freezing.list_freezing_problems(
+    meeting = draft_incomplete_minutes(db_session, world)
+    findings = freezing.list_freezing_problems(
         db_session, queries.load_minutes(db_session, meeting.id)
     )
     with app.test_request_context():
-        links = {problems.build_fix_url(meeting.held_on, one) for one in found}
+        links = {problems.build_fix_url(meeting.held_on, finding) for finding in findings}
     db_session.commit()
     office = as_user(world.director)
 
-    assert {one.weight for one in found} == set(Severity)
+    assert {finding.weight for finding in findings} == set(Severity)
     assert len(links) >= 3
     for path in (f"{DAY}/protokoll/skriv?oppen=1", f"{DAY}/las"):
         page = office.get(path)
         assert {link for link in links if f'href="{link}"' not in page.text} == set(), path
     for link in links:
-        address, _, anchor = link.partition("#")
-        assert takes_focus(office.get(address), anchor), link
+        url, _, anchor = link.partition("#")
+        assert is_focusable(office.get(url), anchor), link
 
 
-def test_rule_k6_what_must_be_there_and_what_is_only_pointed_out_stand_apart(
-    db_session, world, as_user
-):
-    spoiled(db_session, world)
+def test_rule_k6_errors_and_warnings_are_shown_separately(db_session, world, as_user):
+    draft_incomplete_minutes(db_session, world)
     office = as_user(world.director)
 
     for path in (f"{DAY}/protokoll/skriv?oppen=1", f"{DAY}/las"):
@@ -164,7 +168,7 @@ def test_rule_k6_what_must_be_there_and_what_is_only_pointed_out_stand_apart(
     assert "Inget saknas" not in office.get(f"{DAY}/protokoll/skriv?oppen=1").words
 
 
-def test_a_signer_who_does_not_write_sees_nothing_of_what_is_missing(db_session, world, as_user):
-    spoiled(db_session, world)
+def test_member_who_cannot_edit_sees_no_problems(db_session, world, as_user):
+    draft_incomplete_minutes(db_session, world)
 
     assert "Ingen är utsedd" not in as_user(world.board_users[3]).get(DAY).text

@@ -5,34 +5,39 @@ from __future__ import annotations
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
 from app.meetings.minutes.domain.terms import MotionKind
 from tests.factories.minutes import SeedMeeting
-from tests.integration.meetings.minutes.test_deliberating_pages import APPROVED, ONE, happened, send
+from tests.integration.meetings.minutes.test_deliberating_pages import (
+    APPROVED,
+    PARAGRAPH_URL,
+    get_deliberation,
+    submit_form,
+)
 from tests.support.html_client import HtmlClient
 
 
 def move_referral_and_rejection(office: HtmlClient, opened: SeedMeeting) -> str:
     """Enter both motions and return the finding "the matter is decided today"."""
     for kind in (MotionKind.REFERRAL_BACK, MotionKind.REJECTION):
-        send(office, "yrkande", movers=[opened.attendee("karin")], kind=str(kind))
-    return f"today-motion{happened(opened).motions[0].id}"
+        submit_form(office, "yrkande", movers=[opened.attendee("karin")], kind=str(kind))
+    return f"today-motion{get_deliberation(opened).motions[0].id}"
 
 
 def list_findings(office: HtmlClient) -> list[str]:
-    radios = office.get(f"{ONE}/proposition").tree.iterfind(".//input[@name='finding']")
+    radios = office.get(f"{PARAGRAPH_URL}/proposition").tree.iterfind(".//input[@name='finding']")
     return [radio.attrib["value"] for radio in radios]
 
 
 def test_the_usual_questions_are_offered_and_one_choice_is_enough(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    send(office, "proposition", finding=move_referral_and_rejection(office, opened))
-    send(office, "proposition", finding=APPROVED)
-    words = office.get(ONE, follow_redirects=True).words
+    submit_form(office, "proposition", finding=move_referral_and_rejection(office, opened))
+    submit_form(office, "proposition", finding=APPROVED)
+    words = office.get(PARAGRAPH_URL, follow_redirects=True).words
     assert "Ordföranden ställer först proposition på återremiss mot avgörande i dag" in words
     assert "därefter proposition på bifall respektive avslag och finner att styrelsen" in words
-    put = happened(opened).propositions[1]
-    send(office, f"proposition/{put.id}", finding="rejection-proposal")
+    put = get_deliberation(opened).propositions[1]
+    submit_form(office, f"proposition/{put.id}", finding="rejection-proposal")
     assert opened.facts.at(6).clauses == ("avslå förslaget",)
-    assert send(office, "proposition", asked="allt", found="ja").status_code == 422
+    assert submit_form(office, "proposition", asked="allt", found="ja").status_code == 422
 
 
 def test_the_next_question_is_offered_first_and_a_vote_is_about_the_last_one_put(
@@ -40,20 +45,20 @@ def test_the_next_question_is_offered_first_and_a_vote_is_about_the_last_one_put
 ) -> None:
     today = move_referral_and_rejection(office, opened)
     assert list_findings(office)[0] == today
-    send(office, "proposition", finding=today)
+    submit_form(office, "proposition", finding=today)
     assert list_findings(office)[0] == APPROVED
-    assert office.get(f"{ONE}/omrostning").form()["sides"] == today
-    send(office, "proposition", finding=APPROVED)
-    assert office.get(f"{ONE}/omrostning").form()["sides"] == APPROVED
+    assert office.get(f"{PARAGRAPH_URL}/omrostning").form()["sides"] == today
+    submit_form(office, "proposition", finding=APPROVED)
+    assert office.get(f"{PARAGRAPH_URL}/omrostning").form()["sides"] == APPROVED
 
 
-def test_a_question_is_kept_as_it_was_read_though_a_motion_came_before_it(
+def test_stale_proposition_form_keeps_its_options_after_a_new_motion(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
     karin = opened.attendee("karin")
-    send(office, "yrkande", movers=[karin], kind="rejection")
-    shown = office.get(f"{ONE}/proposition").form()
-    send(office, "yrkande", movers=[karin], kind="referral_back")
-    office.post(f"{ONE}/proposition", data=shown | {"finding": APPROVED})
-    (put,) = happened(opened).propositions
-    assert (put.winner, put.loser) == (PROPOSAL, REJECTION)
+    submit_form(office, "yrkande", movers=[karin], kind="rejection")
+    stale_form = office.get(f"{PARAGRAPH_URL}/proposition").form()
+    submit_form(office, "yrkande", movers=[karin], kind="referral_back")
+    office.post(f"{PARAGRAPH_URL}/proposition", data=stale_form | {"finding": APPROVED})
+    (proposition,) = get_deliberation(opened).propositions
+    assert (proposition.winner, proposition.loser) == (PROPOSAL, REJECTION)

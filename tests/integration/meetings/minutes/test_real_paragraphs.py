@@ -18,7 +18,7 @@ from app.meetings.minutes import queries
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services import freezing
 from tests.factories import cycle
-from tests.support.kept import kept
+from tests.support.kept import cached_factory
 from tests.support.page_lint import text_of
 
 DAY = "/sammantraden/2016-11-18"
@@ -42,7 +42,7 @@ BO, ANN, KENT, MIA, MATS = MEMBERS = (
 )
 
 
-@kept
+@cached_factory
 def summon(session, world):
     actor = cycle.office(world)
     meeting = agenda_services.create_meeting(
@@ -62,28 +62,31 @@ def summon(session, world):
     return meeting, item
 
 
-@kept
+@cached_factory
 def open_meeting(session, world, meeting):
-    cycle.begin(session, world, meeting)
+    cycle.open_with_duties(session, world, meeting)
 
 
-def choose(page, name, words):
+def get_choice_value(page, name, label_text):
     """Return the value of the one radio, checkbox or option whose label has these words."""
     labels = {label.get("for"): text_of(label) for label in page.tree.iter("label")}
     choices = {
-        each.get("value"): labels[each.get("id")]
-        for each in page.tree.iterfind(f".//input[@name='{name}']")
+        element.get("value"): labels[element.get("id")]
+        for element in page.tree.iterfind(f".//input[@name='{name}']")
     } | {
-        each.get("value"): text_of(each)
-        for each in page.tree.iterfind(f".//select[@name='{name}']/option")
+        element.get("value"): text_of(element)
+        for element in page.tree.iterfind(f".//select[@name='{name}']/option")
     }
-    matching = [value for value, label in choices.items() if words in label]
-    assert len(matching) == 1, (words, choices)
+    matching = [value for value, label in choices.items() if label_text in label]
+    assert len(matching) == 1, (label_text, choices)
     return matching[0]
 
 
-def choose_all(page, name, labels):
-    return [choose(page, name, each) for each in ([labels] if isinstance(labels, str) else labels)]
+def list_choice_values(page, name, labels):
+    return [
+        get_choice_value(page, name, label)
+        for label in ([labels] if isinstance(labels, str) else labels)
+    ]
 
 
 class Secretary:
@@ -96,13 +99,13 @@ class Secretary:
 
     @property
     def paragraph(self):
-        paragraphs = cycle.facts(self.session, self.meeting).paragraphs
+        paragraphs = cycle.load_minutes_facts(self.session, self.meeting).paragraphs
         return next(paragraph for paragraph in paragraphs if paragraph.heading == HEADING)
 
     def fill(self, path, typed=None, **chosen):
         """Return a page's form with fields typed in, and choices made by their labels."""
         page = self.browser.get(f"{self.editor}/{path}")
-        values = {name: choose_all(page, name, labels) for name, labels in chosen.items()}
+        values = {name: list_choice_values(page, name, labels) for name, labels in chosen.items()}
         return page.form() | values | (typed or {})
 
     def submit(self, path, typed=None, **chosen):
@@ -135,7 +138,7 @@ class Secretary:
         return self.browser.post(self.editor, data=form | (typed or {}), **request)
 
     def list_problems(self):
-        facts = cycle.facts(self.session, self.meeting)
+        facts = cycle.load_minutes_facts(self.session, self.meeting)
         place = self.paragraph.place
         return [
             each.code
@@ -309,7 +312,7 @@ def test_an_amendment_names_the_clauses_that_it_replaces_and_leaves_the_rest(sec
 
 
 @pytest.mark.parametrize("is_moved", [False, True])
-def test_undoing_a_tabling_restores_what_stood_there(secretary, is_moved):
+def test_undoing_a_tabling_restores_the_previous_clauses(secretary, is_moved):
     secretary.save({"clauses-1": "avsätta 300 000 kr"})
     if is_moved:
         secretary.move(ANN, "Bordläggning")
@@ -330,7 +333,7 @@ def test_a_proposal_changed_after_the_summons_is_shown_and_printed_as_changed(
     meeting, item = summon(db_session, world)
     where = {"actor": cycle.office(world), "meeting": meeting, "item_id": item.id}
     agenda.edit_item(db_session, version=item.version_id, clauses=["skrota planen"], **where)
-    cycle.begin(db_session, world, meeting)
+    cycle.open_with_duties(db_session, world, meeting)
     secretary = Secretary(db_session, world, meeting, as_user(world.director))
 
     editor = secretary.browser.get(secretary.editor, follow_redirects=True).words
@@ -365,7 +368,7 @@ def test_a_paragraph_attested_at_once_is_not_locked_while_it_goes_against_its_vo
     secretary.submit("utfall", outcome="Bordläggs")
     secretary.submit("omedelbart")
     browser, address = secretary.browser, f"{DAY}/paragraf/{secretary.paragraph.number}/omedelbar"
-    facts = cycle.facts(secretary.session, secretary.meeting)
+    facts = cycle.load_minutes_facts(secretary.session, secretary.meeting)
 
     problems = freezing.list_immediate_problems(secretary.session, facts, secretary.paragraph)
 

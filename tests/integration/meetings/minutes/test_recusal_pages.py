@@ -21,17 +21,19 @@ PAGE = f"{DAY}/narvaro/jav"
 EDITOR = f"{DAY}/protokoll/skriv"
 
 
-def filled(made: SeedMeeting, who: str, number: int, **values: Any) -> dict[str, Any]:
+def build_recusal_form(
+    seed_meeting: SeedMeeting, key: str, number: int, **values: Any
+) -> dict[str, Any]:
     """Return the form data for an undisputed recusal at a §."""
     return {
-        "person": made.attendee(who),
-        "from_paragraph": made.paragraph(number),
+        "person": seed_meeting.attendee(key),
+        "from_paragraph": seed_meeting.paragraph(number),
         "ruling": "undisputed",
         **values,
     }
 
 
-def told(facts: MinutesFacts, number: int) -> list[str]:
+def list_recusal_notes(facts: MinutesFacts, number: int) -> list[str]:
     """Return the minutes' sentences about recusal at a § number."""
     return recusal_sentences(facts, number - 56)
 
@@ -54,27 +56,29 @@ def test_one_submit_makes_the_recusal_and_lets_the_substitute_serve_rule_k12_sub
     answer = client.post(PAGE, data=data)
     assert answer.headers["Location"] == f"{EDITOR}?oppen=8#rad-8"
     facts = opened.facts
-    assert told(facts, 64) == [
+    assert list_recusal_notes(facts, 64) == [
         (
             "Göran Lidgren anmäler jäv (6 kap. 28 § 1 kommunallagen) och lämnar sammanträdet under "
             "handläggningen. Ulla Marklén tjänstgör i ärendet."
         )
     ]
     assert facts.table.quorum(8).serving == 5
-    assert told(facts, 65) == []
+    assert list_recusal_notes(facts, 65) == []
     page = client.get(f"{EDITOR}?oppen=8")
     assert "Jäv Göran Lidgren" in page.words
     assert "Göran Lidgren jäv" in page.words
 
 
-def test_whom_the_board_finds_not_recused_keeps_the_seat_and_it_is_printed_rule_k12(
+def test_member_found_not_recused_keeps_the_seat_and_it_is_printed_rule_k12(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
     sign_in(client, opened.user("helena"))
-    data = filled(opened, "goran", 64, ruling="not_recused", raised_by=opened.attendee("karin"))
+    data = build_recusal_form(
+        opened, "goran", 64, ruling="not_recused", raised_by=opened.attendee("karin")
+    )
     client.post(PAGE, data=data)
     facts = opened.facts
-    assert told(facts, 64) == [
+    assert list_recusal_notes(facts, 64) == [
         (
             "Fråga om jäv för Göran Lidgren väcks av Karin Wallmark. Styrelsen finner att jäv inte "
             "föreligger."
@@ -97,58 +101,60 @@ def test_whom_the_board_finds_not_recused_keeps_the_seat_and_it_is_printed_rule_
         ({"ground_kind": "gissning"}, "Välj ett av alternativen"),
     ],
 )
-def test_what_does_not_fit_together_is_refused_with_a_sentence_rule_k12_sub(
+def test_inconsistent_recusal_shows_an_error_rule_k12_sub(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting, values: dict[str, Any], sentence: str
 ) -> None:
     mark_present(opened, "rolf", present=True)
     mark_present(opened, "anneli", present=False)
     mark_present(opened, "ulla", present=True, replaces_id=opened.attendee("anneli"))
     sign_in(client, opened.user("helena"))
-    typed = {
+    fields = {
         name: opened.attendee(value) if value in opened.cast.people else value
         for name, value in values.items()
     }
-    page = client.post(PAGE, data=filled(opened, "goran", 64) | typed)
+    page = client.post(PAGE, data=build_recusal_form(opened, "goran", 64) | fields)
     assert page.status_code in {200, 422}
     if "ulla" in values.values():
         # A substitute who serves is not even offered.
         assert "Välj ett av alternativen i listan" in page.words
     else:
         assert sentence in page.words
-    assert told(opened.facts, 64) == []
+    assert list_recusal_notes(opened.facts, 64) == []
 
 
 def test_a_second_question_about_the_same_person_and_paragraph_is_refused_rule_k12(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
     sign_in(client, opened.user("helena"))
-    client.post(PAGE, data=filled(opened, "goran", 64))
-    page = client.post(PAGE, data=filled(opened, "goran", 63, to_paragraph=opened.paragraph(65)))
+    client.post(PAGE, data=build_recusal_form(opened, "goran", 64))
+    page = client.post(
+        PAGE, data=build_recusal_form(opened, "goran", 63, to_paragraph=opened.paragraph(65))
+    )
     assert "redan antecknad vid § 64" in page.words
-    assert len(told(opened.facts, 64)) == 1
+    assert len(list_recusal_notes(opened.facts, 64)) == 1
 
 
 def test_a_recusal_is_taken_away_on_its_own_page(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
     sign_in(client, opened.user("helena"))
-    client.post(PAGE, data=filled(opened, "goran", 64))
+    client.post(PAGE, data=build_recusal_form(opened, "goran", 64))
     page = client.get(f"{PAGE}?paragraf={opened.paragraph(64)}")
     assert "Göran Lidgren, jäv vid § 64" in page.words
     person = opened.facts.attendee(opened.attendee("goran"))
     assert person is not None
     address = f"{DAY}/narvaro/{person.id}/{person.changes[0].id}/ta-bort"
     client.post(address)
-    assert told(opened.facts, 64) == []
+    assert list_recusal_notes(opened.facts, 64) == []
 
 
-def test_rule_att_the_vice_chair_leads_when_the_chair_is_recused_and_the_office_is_told(
+def test_rule_att_vice_chair_takes_over_from_a_recused_chair_with_a_notice(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
     sign_in(client, opened.user("helena"))
-    page = client.post(PAGE, data=filled(opened, "ingrid", 64), follow_redirects=True)
+    page = client.post(PAGE, data=build_recusal_form(opened, "ingrid", 64), follow_redirects=True)
     assert "Östen Forsmark leder § 64" in page.words
-    page = client.post(PAGE, data=filled(opened, "osten", 64), follow_redirects=True)
+    page = client.post(PAGE, data=build_recusal_form(opened, "osten", 64), follow_redirects=True)
     assert "Ingen leder § 64" in page.words
     add_change(opened, "karin", ChangeKind.CHAIRING, 64, last=64)
     page = client.get(f"{EDITOR}?oppen=8")
@@ -162,7 +168,9 @@ def test_the_substitute_of_a_recused_substitute_serves_in_the_same_seat_rule_sub
     mark_present(opened, "rolf", present=True, replaces_id=opened.attendee("anneli"))
     mark_present(opened, "ulla", present=True)
     sign_in(client, opened.user("helena"))
-    client.post(PAGE, data=filled(opened, "rolf", 64, substitute=opened.attendee("ulla")))
+    client.post(
+        PAGE, data=build_recusal_form(opened, "rolf", 64, substitute=opened.attendee("ulla"))
+    )
     served = {
         service.person.name: service.replaces.name
         for service in opened.facts.table.serving(8)
@@ -171,7 +179,7 @@ def test_the_substitute_of_a_recused_substitute_serves_in_the_same_seat_rule_sub
     assert served == {"Ulla Marklén": "Anneli Nyhlén"}
 
 
-def test_who_left_and_is_set_to_serve_again_is_pointed_out_unless_recused_rule_sub(
+def test_substitute_who_left_earlier_is_flagged_unless_recused_rule_sub(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
     for key in ("ulla", "rolf"):
@@ -196,7 +204,7 @@ def test_the_ground_and_who_raised_it_are_kept_rule_k12(
     sign_in(client, opened.user("helena"))
     values = {"ground_kind": "represents", "ground": " firmatecknare ", "ruling": "recused"}
     values["raised_by"] = opened.attendee("goran")
-    client.post(PAGE, data=filled(opened, "goran", 64, to_paragraph=-1, **values))
+    client.post(PAGE, data=build_recusal_form(opened, "goran", 64, to_paragraph=-1, **values))
     person = opened.facts.attendee(opened.attendee("goran"))
     assert person is not None
     change = person.changes[0]
@@ -214,23 +222,23 @@ def test_rule_k13_a_suggestion_from_the_case_fills_the_form_with_one_click(
         RecusalHint(0, "Tove Nyström", "skriver på ansökan"),
     ]
     with app.test_request_context():
-        known, stranger = build_recusal_panel(facts, 8, hints)
-    assert known["href"] == (
+        attendee_row, non_attendee_row = build_recusal_panel(facts, 8, hints)
+    assert attendee_row["href"] == (
         f"{PAGE}?person={goran.id}&paragraf={facts.at(8).id}&grund=arbetar+hos+s%C3%B6kanden"
     )
-    assert (known["state"], known["link"]) == ("Kan vara jävig", "Anteckna")
-    assert stranger["href"] == ""
+    assert (attendee_row["state"], attendee_row["link"]) == ("Kan vara jävig", "Anteckna")
+    assert non_attendee_row["href"] == ""
     add_change(opened, "goran", ChangeKind.RECUSED, 64, last=64)
     with app.test_request_context():
         noted, _ = build_recusal_panel(opened.facts, 8, hints)
     assert (noted["state"], noted["link"]) == ("Jäv", "Ändra")
 
 
-def test_an_officials_recusal_asks_for_another_who_writes_rule_att(
+def test_recused_secretary_needs_a_replacement_rule_att(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
     sign_in(client, opened.user("helena"))
-    page = client.post(PAGE, data=filled(opened, "helena", 64), follow_redirects=True)
+    page = client.post(PAGE, data=build_recusal_form(opened, "helena", 64), follow_redirects=True)
     assert "Ingen för protokollet vid § 64" in page.words
     assert "Helena Rosvall anmäler jäv" in page.words
 

@@ -18,7 +18,7 @@ from tests.factories.minutes import (
     seed_minutes_opened,
     seed_minutes_summoned,
 )
-from tests.support.html_client import HtmlClient, number_in
+from tests.support.html_client import HtmlClient, get_version_number
 
 PAGE = "/sammantraden/2016-11-18/motet"
 WALL = f"{PAGE}/vagg"
@@ -40,7 +40,7 @@ def member(new_client: Any, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
     return browser
 
 
-def at(opened: SeedMeeting, number: int) -> None:
+def go_to_paragraph(opened: SeedMeeting, number: int) -> None:
     """Make a § the meeting's current one."""
     access.set_current_paragraph(
         opened.session,
@@ -50,30 +50,30 @@ def at(opened: SeedMeeting, number: int) -> None:
     )
 
 
-def where(opened: SeedMeeting) -> int | None:
+def find_current_number(opened: SeedMeeting) -> int | None:
     """Return the number of the meeting's current §, or None."""
     opened.session.expire_all()
     room = opened.session.get(Room, opened.meeting.id)
-    found = opened.facts.paragraph(room.paragraph_id) if room else None
-    return found.number if found else None
+    paragraph = opened.facts.paragraph(room.paragraph_id) if room else None
+    return paragraph.number if paragraph else None
 
 
-def form_of(office: HtmlClient) -> dict[str, Any]:
+def get_current_form(office: HtmlClient) -> dict[str, Any]:
     """Return the form fields of the current §."""
     return office.get(PAGE).form(PAGE)
 
 
-def test_the_room_stays_at_a_paragraph_with_the_time_when_it_came_there(
+def test_reselecting_the_current_paragraph_keeps_its_start_time(
     opened: SeedMeeting, clock: Any
 ) -> None:
-    at(opened, 60)
+    go_to_paragraph(opened, 60)
     began = clock.move(minutes=0)
     clock.move(minutes=5)
-    at(opened, 60)
+    go_to_paragraph(opened, 60)
     assert opened.session.get_one(Room, opened.meeting.id).since == began
-    at(opened, 61)
+    go_to_paragraph(opened, 61)
     assert opened.session.get_one(Room, opened.meeting.id).since == clock.move(minutes=0)
-    assert where(opened) == 61
+    assert find_current_number(opened) == 61
 
 
 def test_the_room_goes_to_no_paragraph_of_another_meeting(opened: SeedMeeting) -> None:
@@ -84,23 +84,23 @@ def test_the_room_goes_to_no_paragraph_of_another_meeting(opened: SeedMeeting) -
 
 
 def test_the_room_does_not_move_before_the_meeting_is_opened(db_session: Session) -> None:
-    made = seed_minutes_summoned(db_session)
+    seed_meeting = seed_minutes_summoned(db_session)
     with pytest.raises(DomainError) as refused:
         access.set_current_paragraph(
-            db_session, actor=made.actor, meeting=made.meeting, paragraph_id=1
+            db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, paragraph_id=1
         )
     assert refused.value.code == "minutes.not_open"
 
 
-def test_a_paragraph_that_is_removed_leaves_the_room_nowhere(opened: SeedMeeting) -> None:
-    at(opened, 62)
+def test_removing_the_current_paragraph_leaves_none_current(opened: SeedMeeting) -> None:
+    go_to_paragraph(opened, 62)
     writing.remove_paragraph(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
         paragraph_id=opened.paragraph(62),
     )
-    assert where(opened) is None
+    assert find_current_number(opened) is None
 
 
 def test_before_any_paragraph_the_first_one_waits_to_be_begun(
@@ -111,146 +111,160 @@ def test_before_any_paragraph_the_first_one_waits_to_be_begun(
     assert "Inte påbörjad" in page.words
     form = page.form(PAGE) | {"do": f"go:{opened.paragraph(57)}"}
     assert office.post(PAGE, data=form).location.endswith(PAGE)
-    assert where(opened) == 57
+    assert find_current_number(opened) == 57
     assert "Pågått mindre än en minut" in office.get(PAGE).words
 
 
 def test_looking_at_the_page_does_not_move_the_room(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    at(opened, 60)
+    go_to_paragraph(opened, 60)
     for address in (PAGE, f"{PAGE}/paragrafer.json", WALL, f"{WALL}.json"):
         assert office.get(address).status_code == 200
     assert office.get(f"{PAGE}/ga").status_code == 405
-    assert where(opened) == 60
+    assert find_current_number(opened) == 60
 
 
 def test_next_saves_what_is_written_and_takes_up_the_next_paragraph(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    at(opened, 61)
-    form = form_of(office) | {"clauses-0": "godkänna budgeten", "notes": "Frågor besvarades."}
+    go_to_paragraph(opened, 61)
+    form = get_current_form(office) | {
+        "clauses-0": "godkänna budgeten",
+        "notes": "Frågor besvarades.",
+    }
     office.post(PAGE, data=form | {"do": "next"})
-    assert where(opened) == 62
-    found = opened.facts.at(5)
-    assert found.clauses[0] == "godkänna budgeten"
-    assert found.notes == "Frågor besvarades."
-    assert not found.from_proposal
-    office.post(PAGE, data=form_of(office) | {"do": "previous"})
-    assert where(opened) == 61
+    assert find_current_number(opened) == 62
+    paragraph = opened.facts.at(5)
+    assert paragraph.clauses[0] == "godkänna budgeten"
+    assert paragraph.notes == "Frågor besvarades."
+    assert not paragraph.from_proposal
+    office.post(PAGE, data=get_current_form(office) | {"do": "previous"})
+    assert find_current_number(opened) == 61
     assert opened.facts.at(6).from_proposal  # going back says nothing about having read it
 
 
 def test_any_paragraph_of_the_list_is_one_button_away(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    at(opened, 61)
-    form = form_of(office) | {"notes": "Påbörjat", "do": f"go:{opened.paragraph(68)}"}
+    go_to_paragraph(opened, 61)
+    form = get_current_form(office) | {"notes": "Påbörjat", "do": f"go:{opened.paragraph(68)}"}
     office.post(PAGE, data=form)
-    assert where(opened) == 68
+    assert find_current_number(opened) == 68
     assert opened.facts.at(5).notes == "Påbörjat"
-    office.post(PAGE, data=form_of(office) | {"do": "go:999999"})
-    assert where(opened) == 68
-    office.post(PAGE, data=form_of(office) | {"do": "save"})
-    assert where(opened) == 68
+    office.post(PAGE, data=get_current_form(office) | {"do": "go:999999"})
+    assert find_current_number(opened) == 68
+    office.post(PAGE, data=get_current_form(office) | {"do": "save"})
+    assert find_current_number(opened) == 68
 
 
 def test_the_first_and_the_last_paragraph_have_nothing_beyond(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    at(opened, 57)
-    office.post(PAGE, data=form_of(office) | {"do": "previous"})
-    assert where(opened) == 57
-    at(opened, 70)
+    go_to_paragraph(opened, 57)
+    office.post(PAGE, data=get_current_form(office) | {"do": "previous"})
+    assert find_current_number(opened) == 57
+    go_to_paragraph(opened, 70)
     page = office.get(PAGE)
     assert "Nästa" not in page.words
     office.post(PAGE, data=page.form(PAGE) | {"do": "next"})
-    assert where(opened) == 70
+    assert find_current_number(opened) == 70
 
 
-def test_what_cannot_be_saved_stays_on_the_page_and_the_room_where_it_is(
+def test_invalid_form_keeps_the_input_and_the_current_paragraph(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    at(opened, 61)
-    page = office.post(PAGE, data=form_of(office) | {"heading": "", "notes": "kvar", "do": "next"})
+    go_to_paragraph(opened, 61)
+    page = office.post(
+        PAGE, data=get_current_form(office) | {"heading": "", "notes": "kvar", "do": "next"}
+    )
     assert page.status_code == 422
     assert page.value("notes") == "kvar"
     assert "Skriv en rubrik för paragrafen." in page.words
-    assert where(opened) == 61
-    answer = office.post(PAGE, data=form_of(office) | {"heading": ""}, headers=JSON)
-    assert [one["text"] for one in answer.json["wrong"]] == ["Skriv en rubrik för paragrafen."]
+    assert find_current_number(opened) == 61
+    response = office.post(PAGE, data=get_current_form(office) | {"heading": ""}, headers=JSON)
+    assert [error["text"] for error in response.json["wrong"]] == [
+        "Skriv en rubrik för paragrafen."
+    ]
 
 
 def test_autosave_saves_and_never_moves_the_room(office: HtmlClient, opened: SeedMeeting) -> None:
-    at(opened, 62)
-    form = form_of(office) | {"notes": "Under tiden"}
+    go_to_paragraph(opened, 62)
+    form = get_current_form(office) | {"notes": "Under tiden"}
     answer = office.post(PAGE, data=form | {"do": f"go:{opened.paragraph(65)}"}, headers=JSON)
     assert answer.json.keys() == {"saved_at", "version", "parts", "hidden"}
-    assert (answer.json["saved_at"], number_in(answer.json)) == ("09.00", number_in(form) + 1)
+    assert (answer.json["saved_at"], get_version_number(answer.json)) == (
+        "09.00",
+        get_version_number(form) + 1,
+    )
     assert opened.facts.at(6).from_proposal
-    assert where(opened) == 62
+    assert find_current_number(opened) == 62
     form |= {"version": answer.json["version"], "do": "save"}
     assert office.post(PAGE, data=form, headers=JSON).status_code == 200
     assert not opened.facts.at(6).from_proposal
 
 
 def test_rows_are_added_without_script(office: HtmlClient, opened: SeedMeeting) -> None:
-    at(opened, 62)
-    page = office.post(PAGE, data=form_of(office) | {"do": "add", "notes": "inte sparat än"})
+    go_to_paragraph(opened, 62)
+    page = office.post(
+        PAGE, data=get_current_form(office) | {"do": "add", "notes": "inte sparat än"}
+    )
     assert page.value("clauses-3") == ""
     assert page.value("notes") == "inte sparat än"
 
 
-def test_a_script_takes_up_a_paragraph_and_gets_it_back_as_it_stands(
+def test_json_request_selects_a_paragraph_and_returns_its_current_form(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    wanted = opened.paragraph(63)
-    answer = office.post(f"{PAGE}/ga", data={"paragraph": wanted}, headers=JSON)
-    assert list(answer.json["sheets"]) == [str(wanted)]
-    sheet = answer.json["sheets"][str(wanted)]
+    paragraph_id = opened.paragraph(63)
+    response = office.post(f"{PAGE}/ga", data={"paragraph": paragraph_id}, headers=JSON)
+    assert list(response.json["sheets"]) == [str(paragraph_id)]
+    sheet = response.json["sheets"][str(paragraph_id)]
     assert opened.facts.at(7).heading in sheet
     assert f'name="version" value="{opened.facts.at(7).version} ' in sheet.replace("\n", "")
     assert 'data-elapsed="0"' in sheet
-    assert answer.json["rows"].count("data-room-go") == 14
-    assert where(opened) == 63
-    assert office.post(f"{PAGE}/ga", data={"paragraph": wanted}).location.endswith(PAGE)
+    assert response.json["rows"].count("data-room-go") == 14
+    assert find_current_number(opened) == 63
+    assert office.post(f"{PAGE}/ga", data={"paragraph": paragraph_id}).location.endswith(PAGE)
     assert office.post(f"{PAGE}/ga", data={"paragraph": 999_999}).status_code == 404
 
 
-def test_a_script_gets_every_paragraph_for_when_the_network_goes(
+def test_json_lists_every_paragraph_for_offline_use(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    answer = office.get(f"{PAGE}/paragrafer.json")
-    assert set(answer.json["sheets"]) == {str(one.id) for one in opened.facts.paragraphs}
+    response = office.get(f"{PAGE}/paragrafer.json")
+    assert set(response.json["sheets"]) == {
+        str(paragraph.id) for paragraph in opened.facts.paragraphs
+    }
 
 
 def test_two_secretaries_see_both_texts(
     office: HtmlClient, new_client: Any, sign_in: Any, opened: SeedMeeting
 ) -> None:
-    at(opened, 62)
-    other = new_client()
-    sign_in(other, opened.user("ingrid"))
-    mine, theirs = form_of(office), form_of(other)
-    other.post(PAGE, data=theirs | {"notes": "Ordförandens rader", "do": "save"})
-    lost = mine | {"notes": "Kansliets rader", "do": "next"}
-    assert office.post(PAGE, data=lost, headers=JSON).status_code == 409
-    page = office.post(PAGE, data=lost)
+    go_to_paragraph(opened, 62)
+    chair = new_client()
+    sign_in(chair, opened.user("ingrid"))
+    office_form, chair_form = get_current_form(office), get_current_form(chair)
+    chair.post(PAGE, data=chair_form | {"notes": "Ordförandens rader", "do": "save"})
+    conflicting_edit = office_form | {"notes": "Kansliets rader", "do": "next"}
+    assert office.post(PAGE, data=conflicting_edit, headers=JSON).status_code == 409
+    page = office.post(PAGE, data=conflicting_edit)
     assert page.status_code == 409
     for text in ("Ordförandens rader", "Kansliets rader"):
         assert text in page.text
     assert f'data-forget="paragraf-{opened.paragraph(62)}"' in page.text
-    assert where(opened) == 62
+    assert find_current_number(opened) == 62
     settled = page.form() | {"notes": "Bådas rader"}
     assert office.post(PAGE, data=settled).status_code == 303
     assert opened.facts.at(6).notes == "Bådas rader"
-    assert where(opened) == 63  # the button that was pressed still holds
+    assert find_current_number(opened) == 63  # the button that was pressed still holds
 
 
-def test_a_paragraph_that_somebody_removed_gives_back_what_was_written(
+def test_saving_a_removed_paragraph_shows_the_unsaved_text(
     office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    at(opened, 62)
-    form = form_of(office) | {"notes": "Det jag skrev"}
+    go_to_paragraph(opened, 62)
+    form = get_current_form(office) | {"notes": "Det jag skrev"}
     writing.remove_paragraph(
         opened.session,
         actor=opened.actor,
@@ -268,7 +282,7 @@ def test_the_page_shows_planned_time_quorum_who_serves_recusal_and_annexes(
 ) -> None:
     item = opened.session.get_one(AgendaItem, opened.facts.at(5).agenda_item_id)
     item.planned_minutes = 15
-    at(opened, 61)
+    go_to_paragraph(opened, 61)
     clock.move(minutes=7)
     page = office.get(PAGE)
     assert "Pågått 7 min" in page.words
@@ -282,27 +296,27 @@ def test_the_page_shows_planned_time_quorum_who_serves_recusal_and_annexes(
 def test_the_room_page_costs_a_fixed_number_of_statements(
     office: HtmlClient, opened: SeedMeeting, counting: Any
 ) -> None:
-    at(opened, 61)
+    go_to_paragraph(opened, 61)
     office.get(PAGE)
-    for address in (PAGE, f"{PAGE}/paragrafer.json"):
-        with counting() as seen:
-            office.get(address)
-        assert len(seen) <= ROOM_STATEMENTS, "\n".join(seen)
+    for url in (PAGE, f"{PAGE}/paragrafer.json"):
+        with counting() as statements:
+            office.get(url)
+        assert len(statements) <= ROOM_STATEMENTS, "\n".join(statements)
 
 
-def test_meeting_mode_leads_elsewhere_when_nothing_is_to_be_written(
+def test_meeting_mode_redirects_before_the_meeting_is_opened(
     client: HtmlClient, sign_in: Any, db_session: Session
 ) -> None:
-    made = seed_minutes_summoned(db_session)
-    sign_in(client, made.user("helena"))
+    seed_meeting = seed_minutes_summoned(db_session)
+    sign_in(client, seed_meeting.user("helena"))
     assert client.get(PAGE).location.endswith("/narvaro")
 
 
-def test_meeting_mode_is_for_those_who_write(
+def test_meeting_mode_requires_permission_to_edit_the_minutes(
     member: HtmlClient, opened: SeedMeeting, client: HtmlClient, sign_in: Any
 ) -> None:
-    for address in (PAGE, f"{PAGE}/paragrafer.json"):
-        assert member.get(address).status_code in {403, 404}
+    for url in (PAGE, f"{PAGE}/paragrafer.json"):
+        assert member.get(url).status_code in {403, 404}
     assert member.post(f"{PAGE}/ga", data={"paragraph": 1}).status_code in {403, 404}
     sign_in(client, Role.APPLICANT)
     assert client.get(WALL).status_code == 403
@@ -311,14 +325,14 @@ def test_meeting_mode_is_for_those_who_write(
 def test_meeting_mode_goes_on_while_the_minutes_are_drafted_until_they_are_frozen(
     client: HtmlClient, sign_in: Any, db_session: Session
 ) -> None:
-    made = seed_minutes_closed(db_session)
-    sign_in(client, made.user("helena"))
+    seed_meeting = seed_minutes_closed(db_session)
+    sign_in(client, seed_meeting.user("helena"))
     assert "Protokoll skrivs" in client.get(PAGE).words
     freezing.freeze_minutes(
         db_session,
-        actor=made.actor,
-        meeting=made.meeting,
-        version=freezing.compute_fingerprint(db_session, made.facts),
+        actor=seed_meeting.actor,
+        meeting=seed_meeting.meeting,
+        version=freezing.compute_fingerprint(db_session, seed_meeting.facts),
     )
     assert client.get(PAGE).location.endswith("/justering")
 

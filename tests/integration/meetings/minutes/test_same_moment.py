@@ -16,15 +16,17 @@ ROUNDS = 5
 
 
 @pytest.mark.slow
-def test_both_texts_are_there_whoever_was_first(client, new_client, sign_in, db_session):
+def test_simultaneous_saves_give_one_success_and_one_conflict(
+    client, new_client, sign_in, db_session
+):
     opened = seed_minutes_opened(db_session)
     browsers = {"Kansliets text": client, "Ordförandens text": new_client()}
-    for browser, who in zip(browsers.values(), ("helena", "ingrid"), strict=True):
-        sign_in(browser, opened.user(who))
-    together = Barrier(len(browsers))
+    for browser, key in zip(browsers.values(), ("helena", "ingrid"), strict=True):
+        sign_in(browser, opened.user(key))
+    barrier = Barrier(len(browsers))
 
     def save(words, form):
-        together.wait()
+        barrier.wait()
         return browsers[words].post(WRITE, data=form)
 
     for number in range(ROUNDS):
@@ -35,12 +37,12 @@ def test_both_texts_are_there_whoever_was_first(client, new_client, sign_in, db_
         }
         db_session.commit()
         with ThreadPoolExecutor(len(browsers)) as threads:
-            answers = list(threads.map(save, forms.keys(), forms.values()))
+            responses = list(threads.map(save, forms.keys(), forms.values()))
 
-        assert sorted(answer.status_code for answer in answers) == [303, 409]
-        told = next(answer for answer in answers if answer.status_code == 409)
+        assert sorted(response.status_code for response in responses) == [303, 409]
+        conflict_page = next(response for response in responses if response.status_code == 409)
         for words in browsers:
-            assert f"{words} {number}" in told.text
+            assert f"{words} {number}" in conflict_page.text
         db_session.expire_all()
         assert opened.facts.at(6).background in {f"{words} {number}" for words in browsers}
         db_session.commit()

@@ -21,9 +21,9 @@ IMPOSSIBLE_DATE = "2017-06-31"  # as the source prints it
 def test_paragraphs_57_to_70_hold_the_decisions_annexes_and_closing_time_of_the_source(
     db_session: Session,
 ) -> None:
-    made = seed_minutes_closed(db_session)
-    facts = made.facts
-    assert made.meeting.state is MeetingState.MINUTES_DRAFTING
+    seed_meeting = seed_minutes_closed(db_session)
+    facts = seed_meeting.facts
+    assert seed_meeting.meeting.state is MeetingState.MINUTES_DRAFTING
     assert facts.span == "§§ 57–70"
     assert [p.label for p in facts.paragraphs] == [f"§ {n}" for n in range(57, 71)]
     assert [p.heading for p in facts.paragraphs] == [p.heading for p in seed.PARAGRAPHS]
@@ -36,8 +36,8 @@ def test_paragraphs_57_to_70_hold_the_decisions_annexes_and_closing_time_of_the_
     assert len(clauses[61]) == len(clauses[63]) == 2
     assert [p.number for p in facts.paragraphs if not p.clauses] == [57, 69]
 
-    found = {p.number: [a.number for a in p.annexes] for p in facts.paragraphs if p.annexes}
-    assert found == {59: [1], 61: [2], 67: [3], 68: [4]}
+    annex_numbers = {p.number: [a.number for a in p.annexes] for p in facts.paragraphs if p.annexes}
+    assert annex_numbers == {59: [1], 61: [2], 67: [3], 68: [4]}
 
     assert facts.closed_at == seed.ENDS_AT
     assert facts.at(14).notes == (
@@ -85,7 +85,7 @@ def test_an_extract_of_one_paragraph_names_only_who_was_there(db_session: Sessio
     ]
 
 
-def test_arrival_and_service_are_told_where_they_happen(db_session: Session) -> None:
+def test_arrivals_and_substitutions_are_noted_at_their_paragraphs(db_session: Session) -> None:
     facts = seed_minutes_closed(db_session).facts
     assert presence_sentences(facts, 1) == [
         "Rolf Hedqvist (Försäkringskassan) tjänstgör för Anneli Nyhlén.",

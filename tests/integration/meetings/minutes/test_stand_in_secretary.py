@@ -23,9 +23,9 @@ def stand_in(db_session, world):
 
 @pytest.fixture
 def meeting(db_session, world):
-    made = cycle.summoned(db_session, world)
-    open_meeting(db_session, actor=cycle.office(world), meeting=made)
-    return made
+    opened_meeting = cycle.create_summoned_meeting(db_session, world)
+    open_meeting(db_session, actor=cycle.office(world), meeting=opened_meeting)
+    return opened_meeting
 
 
 @pytest.fixture
@@ -40,7 +40,7 @@ def row(db_session, world, meeting, stand_in):
 
 
 def name_secretary(session, world, meeting, row):
-    chair = next(p for p in cycle.facts(session, meeting).attendees if p.chairs)
+    chair = next(p for p in cycle.load_minutes_facts(session, meeting).attendees if p.chairs)
     set_duties(
         session,
         actor=cycle.office(world),
@@ -51,7 +51,7 @@ def name_secretary(session, world, meeting, row):
     session.commit()
 
 
-def test_whoever_is_entered_as_secretary_finds_and_writes_the_minutes(
+def test_stand_in_secretary_gets_a_task_and_can_edit_the_minutes(
     db_session, world, meeting, row, stand_in, as_user
 ):
     browser = as_user(stand_in)
@@ -62,11 +62,11 @@ def test_whoever_is_entered_as_secretary_finds_and_writes_the_minutes(
     page = browser.get(f"{PAGE}/protokoll/skriv?oppen=6")
     form = page.form(f"{PAGE}/protokoll/skriv/6") | {"background": "Skrivet av en vikarie"}
     browser.post(f"{PAGE}/protokoll/skriv/6", data=form)
-    assert cycle.facts(db_session, meeting).at(6).background == "Skrivet av en vikarie"
+    assert cycle.load_minutes_facts(db_session, meeting).at(6).background == "Skrivet av en vikarie"
     for link in page.tree.iter("a"):
-        address = link.get("href") or ""
-        if address.startswith("/"):
-            assert browser.get(address).status_code not in {403, 404}, address
+        url = link.get("href") or ""
+        if url.startswith("/"):
+            assert browser.get(url).status_code not in {403, 404}, url
 
 
 def test_a_secretary_of_some_paragraphs_writes_too_and_no_other_meeting(
@@ -78,31 +78,33 @@ def test_a_secretary_of_some_paragraphs_writes_too_and_no_other_meeting(
         meeting=meeting,
         attendance_id=row.id,
         kind=ChangeKind.WRITING,
-        from_paragraph_id=cycle.facts(db_session, meeting).at(3).id,
+        from_paragraph_id=cycle.load_minutes_facts(db_session, meeting).at(3).id,
         to_paragraph_id=None,
     )
-    cycle.drafted(db_session, world, date(2016, 12, 9))
+    cycle.create_closed_meeting(db_session, world, date(2016, 12, 9))
     db_session.commit()
     browser = as_user(stand_in)
     assert browser.get(f"{PAGE}/protokoll/skriv?oppen=3").status_code == 200
     assert browser.get("/sammantraden/2016-12-09/protokoll/skriv?oppen=3").status_code == 403
 
 
-def test_every_page_of_writing_asks_whose_minutes_they_are(
+def test_every_minutes_view_refuses_a_user_without_a_duty_at_the_meeting(
     app, db_session, meeting, stand_in, as_user
 ):
     db_session.commit()
     browser = as_user(stand_in)
-    found = {"day": meeting.held_on, "place": 1, "number": 1, "path": "yrkande"}
-    asked = 0
+    url_values = {"day": meeting.held_on, "place": 1, "number": 1, "path": "yrkande"}
+    request_count = 0
     for rule in app.url_map.iter_rules():
         needed = getattr(app.view_functions[rule.endpoint], "permission", None)
         if needed not in {WRITE_MINUTES, READ_MINUTES} or "day" not in rule.arguments:
             continue
-        values = {name: found.get(name, 1) for name in rule.arguments}
+        values = {name: url_values.get(name, 1) for name in rule.arguments}
         with app.test_request_context():
-            address = app.url_for(rule.endpoint, **values)
-        for ask in (getattr(browser, way.lower()) for way in rule.methods & {"GET", "POST"}):
-            assert ask(address).status_code in {403, 404}, address
-            asked += 1
-    assert asked > 50
+            url = app.url_for(rule.endpoint, **values)
+        for send_request in (
+            getattr(browser, method.lower()) for method in rule.methods & {"GET", "POST"}
+        ):
+            assert send_request(url).status_code in {403, 404}, url
+            request_count += 1
+    assert request_count > 50

@@ -10,91 +10,95 @@ from app.meetings.minutes.services import freezing, writing
 from tests.factories import cycle
 
 DAY = "/sammantraden/2016-11-18"
-TYPED = "Ordföranden berättar om mötet i Norsjö."
+UNSAVED_TEXT = "Ordföranden berättar om mötet i Norsjö."
 
 
 @pytest.fixture
-def written(db_session, world):
+def drafted_meeting(db_session, world):
     """A meeting with complete draft minutes."""
-    return cycle.drafted(db_session, world)
+    return cycle.create_closed_meeting(db_session, world)
 
 
-def write(browser, **values):
+def save_paragraph(browser, **values):
     page = browser.get(f"{DAY}/protokoll/skriv?oppen=2")
-    data = {**page.form(), "background": TYPED, **values}
+    data = {**page.form(), "background": UNSAVED_TEXT, **values}
     return browser.post(f"{DAY}/protokoll/skriv/2", data=data)
 
 
-def test_text_that_was_refused_is_asked_about_before_the_minutes_are_locked(
-    db_session, world, written, as_user
+def test_unsaved_text_needs_confirmation_before_freezing(
+    db_session, world, drafted_meeting, as_user
 ):
     office = as_user(world.director)
-    assert write(office, heading="").status_code == 422
+    assert save_paragraph(office, heading="").status_code == 422
 
     page = office.get(f"{DAY}/las")
     assert "har skrivit text som inte är sparad" in page.words
-    assert TYPED in page.words
+    assert UNSAVED_TEXT in page.words
     with pytest.raises(DomainError, match=r"freeze\.unsaved"):
-        freezing.freeze_minutes(db_session, actor=None, meeting=written)
-    read = {"version": page.value("version")}
-    refused = office.post(f"{DAY}/las", data=read)
+        freezing.freeze_minutes(db_session, actor=None, meeting=drafted_meeting)
+    fields = {"version": page.value("version")}
+    refused = office.post(f"{DAY}/las", data=fields)
     assert (refused.status_code, "Fråga först" in refused.words) == (422, True)
 
-    done = office.post(f"{DAY}/las", data={**read, "without_unsaved": "y"})
-    assert done.status_code == 303
+    response = office.post(f"{DAY}/las", data={**fields, "without_unsaved": "y"})
+    assert response.status_code == 303
 
 
-def test_what_is_saved_after_all_is_no_longer_asked_about(db_session, world, written, as_user):
+def test_successful_save_clears_the_unsaved_text(db_session, world, drafted_meeting, as_user):
     office = as_user(world.director)
-    write(office, heading="")
-    assert len(queries.list_unsaved_texts(db_session, written.id)) == 1
+    save_paragraph(office, heading="")
+    assert len(queries.list_unsaved_texts(db_session, drafted_meeting.id)) == 1
 
-    assert write(office).status_code == 303
+    assert save_paragraph(office).status_code == 303
 
-    assert queries.list_unsaved_texts(db_session, written.id) == []
+    assert queries.list_unsaved_texts(db_session, drafted_meeting.id) == []
 
 
-def test_what_meeting_mode_could_not_save_is_asked_about_too(db_session, world, written, as_user):
+def test_meeting_mode_also_keeps_unsaved_text(db_session, world, drafted_meeting, as_user):
     office = as_user(world.director)
     sheet = office.get(f"{DAY}/motet").form(f"{DAY}/motet")
-    as_a_script = {"Accept": "application/json"}
+    json_headers = {"Accept": "application/json"}
 
-    refused = {**sheet, "heading": "", "kind": "", "background": TYPED}
-    office.post(f"{DAY}/motet", data=refused, headers=as_a_script)
+    refused = {**sheet, "heading": "", "kind": "", "background": UNSAVED_TEXT}
+    office.post(f"{DAY}/motet", data=refused, headers=json_headers)
 
-    (one,) = queries.list_unsaved_texts(db_session, written.id)
-    assert TYPED in one.text
+    (unsaved,) = queries.list_unsaved_texts(db_session, drafted_meeting.id)
+    assert UNSAVED_TEXT in unsaved.text
     office.post(f"{DAY}/motet", data=office.get(f"{DAY}/motet").form(f"{DAY}/motet"))
-    assert queries.list_unsaved_texts(db_session, written.id) == []
+    assert queries.list_unsaved_texts(db_session, drafted_meeting.id) == []
 
 
 def test_text_that_comes_when_the_minutes_are_locked_is_kept_and_shown(
-    db_session, world, written, as_user
+    db_session, world, drafted_meeting, as_user
 ):
     office = as_user(world.director)
     page = office.get(f"{DAY}/protokoll/skriv?oppen=2")
-    freezing.freeze_minutes(db_session, actor=None, meeting=written)
+    freezing.freeze_minutes(db_session, actor=None, meeting=drafted_meeting)
 
-    late = office.post(f"{DAY}/protokoll/skriv/2", data={**page.form(), "background": TYPED})
+    late = office.post(f"{DAY}/protokoll/skriv/2", data={**page.form(), "background": UNSAVED_TEXT})
 
     assert late.status_code == 422
-    shown = office.get(f"{DAY}/justering")
-    assert TYPED in shown.words
-    (one,) = queries.list_unsaved_texts(db_session, written.id)
-    office.post(f"{DAY}/osparat/{one.id}")
-    assert TYPED not in office.get(f"{DAY}/justering").words
+    attestation_page = office.get(f"{DAY}/justering")
+    assert UNSAVED_TEXT in attestation_page.words
+    (unsaved,) = queries.list_unsaved_texts(db_session, drafted_meeting.id)
+    office.post(f"{DAY}/osparat/{unsaved.id}")
+    assert UNSAVED_TEXT not in office.get(f"{DAY}/justering").words
 
 
 def test_nothing_is_kept_of_an_empty_text_and_only_the_chosen_one_is_dismissed(
-    db_session, world, written
+    db_session, world, drafted_meeting
 ):
     actor = cycle.office(world)
-    for one, text in zip(
-        queries.list_paragraphs(db_session, written.id), ("A", " ", "B"), strict=False
+    for paragraph, text in zip(
+        queries.list_paragraphs(db_session, drafted_meeting.id), ("A", " ", "B"), strict=False
     ):
-        writing.store_unsaved_text(db_session, actor=actor, paragraph_id=one.id, text=text)
-    _, second = queries.list_unsaved_texts(db_session, written.id)
+        writing.store_unsaved_text(db_session, actor=actor, paragraph_id=paragraph.id, text=text)
+    _, second = queries.list_unsaved_texts(db_session, drafted_meeting.id)
 
-    writing.dismiss_unsaved_text(db_session, actor=actor, meeting=written, unsaved_id=second.id)
+    writing.dismiss_unsaved_text(
+        db_session, actor=actor, meeting=drafted_meeting, unsaved_id=second.id
+    )
 
-    assert [one.text for one in queries.list_unsaved_texts(db_session, written.id)] == ["A"]
+    assert [
+        unsaved.text for unsaved in queries.list_unsaved_texts(db_session, drafted_meeting.id)
+    ] == ["A"]

@@ -36,7 +36,7 @@ def member(new_client: Any, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
     return browser
 
 
-def at(opened: SeedMeeting, number: int) -> None:
+def go_to_paragraph(opened: SeedMeeting, number: int) -> None:
     """Make a § the meeting's current one."""
     access.set_current_paragraph(
         opened.session,
@@ -50,7 +50,7 @@ def test_the_wall_follows_the_room_from_opening_to_close(
     office: HtmlClient, member: HtmlClient, opened: SeedMeeting
 ) -> None:
     assert "Ingen paragraf har tagits upp ännu" in member.get(WALL).words
-    at(opened, 61)
+    go_to_paragraph(opened, 61)
     page = member.get(WALL)
     assert "§ 61" in page.words
     assert opened.facts.at(5).heading in page.words
@@ -69,7 +69,7 @@ def test_the_wall_never_shows_what_is_being_written(
     row = opened.session.get_one(Paragraph, opened.paragraph(61))
     row.background, row.notes = "Hemligt underlag", "Hemlig anteckning"
     row.clauses[0].text = "hemligt utkast till beslut"
-    at(opened, 61)
+    go_to_paragraph(opened, 61)
     for text in (member.get(WALL).text, member.get(f"{WALL}.json").json["html"]):
         assert "emlig" not in text
 
@@ -79,7 +79,7 @@ def test_behind_closed_doors_the_wall_says_only_that(
 ) -> None:
     row = opened.session.get_one(Paragraph, opened.paragraph(61))
     row.behind_closed_doors = True
-    at(opened, 61)
+    go_to_paragraph(opened, 61)
     page = member.get(WALL)
     assert "Behandlas inom stängda dörrar" in page.words
     assert opened.facts.at(5).heading not in page.words
@@ -89,12 +89,12 @@ def test_behind_closed_doors_the_wall_says_only_that(
 def test_the_wall_shows_recusal_motions_and_the_result_of_a_ballot(
     member: HtmlClient, office: HtmlClient, opened: SeedMeeting
 ) -> None:
-    at(opened, 61)
+    go_to_paragraph(opened, 61)
     changes.recuse(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
-        **recusal(opened, "anneli", 61),
+        **build_recusal_args(opened, "anneli", 61),
     )
     paragraph_id = opened.paragraph(61)
     voters = opened.session.scalars(
@@ -121,17 +121,17 @@ def test_the_wall_shows_recusal_motions_and_the_result_of_a_ballot(
                 kind=BallotKind.QUESTION,
                 yes_means="bifall till förslaget",
                 no_means="avslag på förslaget",
-                votes=[Vote(attendance_id=one.id, choice=Choice.NO) for one in voters],
+                votes=[Vote(attendance_id=voter.id, choice=Choice.NO) for voter in voters],
             ),
         ]
     )
-    told = office.get(PAGE).words
-    assert "Ingrid Sandahl yrkar avslag." in told
-    assert "Resultat: 0 ja, 1 nej." in told
-    left = member.get(WALL).words
-    assert "Jäv Anneli Nyhlén" in left
-    assert "yrkar avslag" not in left, "she has left the room"
-    assert "Resultat" not in left
+    room_text = office.get(PAGE).words
+    assert "Ingrid Sandahl yrkar avslag." in room_text
+    assert "Resultat: 0 ja, 1 nej." in room_text
+    recused_view = member.get(WALL).words
+    assert "Jäv Anneli Nyhlén" in recused_view
+    assert "yrkar avslag" not in recused_view, "she has left the room"
+    assert "Resultat" not in recused_view
     words = office.get(WALL).words
     assert "Jäv Anneli Nyhlén" in words
     assert "Ingrid Sandahl yrkar avslag." in words
@@ -139,7 +139,7 @@ def test_the_wall_shows_recusal_motions_and_the_result_of_a_ballot(
     assert "Resultat: 0 ja, 1 nej." in words
 
 
-def recusal(opened: SeedMeeting, key: str, number: int) -> dict[str, Any]:
+def build_recusal_args(opened: SeedMeeting, key: str, number: int) -> dict[str, Any]:
     """Return the values of an undisputed recusal at one §."""
     return {
         "attendance_id": opened.attendee(key),
@@ -148,18 +148,18 @@ def recusal(opened: SeedMeeting, key: str, number: int) -> dict[str, Any]:
     }
 
 
-def test_the_wall_is_asked_with_few_statements_and_answers_only_when_there_is_something_new(
+def test_wall_poll_is_cheap_and_returns_304_until_something_changes(
     member: HtmlClient, opened: SeedMeeting, counting: Any
 ) -> None:
-    at(opened, 61)
+    go_to_paragraph(opened, 61)
     first = member.get(f"{WALL}.json")
     unchanged = {"If-None-Match": first.headers["ETag"]}
-    with counting() as seen:
-        answer = member.get(f"{WALL}.json", headers=unchanged)
-    assert answer.status_code == 304
-    assert not answer.data
-    assert len(seen) <= POLL_STATEMENTS, "\n".join(seen)
-    at(opened, 62)
+    with counting() as statements:
+        response = member.get(f"{WALL}.json", headers=unchanged)
+    assert response.status_code == 304
+    assert not response.data
+    assert len(statements) <= POLL_STATEMENTS, "\n".join(statements)
+    go_to_paragraph(opened, 62)
     moved = member.get(f"{WALL}.json", headers=unchanged)
     assert moved.status_code == 200
     assert opened.facts.at(6).heading in moved.json["html"]
@@ -168,10 +168,13 @@ def test_the_wall_is_asked_with_few_statements_and_answers_only_when_there_is_so
 def test_the_wall_notices_recusals_headings_and_time(
     member: HtmlClient, opened: SeedMeeting, clock: Any
 ) -> None:
-    at(opened, 61)
+    go_to_paragraph(opened, 61)
     tags = [member.get(f"{WALL}.json").headers["ETag"]]
     changes.recuse(
-        opened.session, actor=opened.actor, meeting=opened.meeting, **recusal(opened, "anneli", 61)
+        opened.session,
+        actor=opened.actor,
+        meeting=opened.meeting,
+        **build_recusal_args(opened, "anneli", 61),
     )
     tags.append(member.get(f"{WALL}.json").headers["ETag"])
     opened.session.get_one(Paragraph, opened.paragraph(61)).heading = "En annan rubrik"
@@ -181,18 +184,18 @@ def test_the_wall_notices_recusals_headings_and_time(
     assert len(set(tags)) == 4
 
 
-def test_the_wall_is_still_before_and_after_the_meeting(
+def test_wall_says_when_the_meeting_has_not_been_opened(
     client: HtmlClient, sign_in: Any, db_session: Session
 ) -> None:
-    made = seed_minutes_summoned(db_session)
-    sign_in(client, made.user("anneli"))
+    seed_meeting = seed_minutes_summoned(db_session)
+    sign_in(client, seed_meeting.user("anneli"))
     assert "Sammanträdet har inte öppnats" in client.get(WALL).words
 
 
 def test_the_wall_says_that_a_meeting_is_cancelled(
     client: HtmlClient, sign_in: Any, db_session: Session
 ) -> None:
-    made = seed_minutes_summoned(db_session)
-    made.meeting.state = MeetingState.CANCELLED
-    sign_in(client, made.user("anneli"))
+    seed_meeting = seed_minutes_summoned(db_session)
+    seed_meeting.meeting.state = MeetingState.CANCELLED
+    sign_in(client, seed_meeting.user("anneli"))
     assert "Sammanträdet är inställt" in client.get(WALL).words

@@ -19,42 +19,42 @@ from app.meetings.minutes.services.session import close_meeting, open_meeting
 from tests.factories.minutes import SeedMeeting, seed_minutes_summoned
 
 
-def absent(made: SeedMeeting, first: int, last: int) -> None:
+def mark_karin_absent(seed_meeting: SeedMeeting, first: int, last: int) -> None:
     """Record Karin as absent between two § numbers."""
     changes.add_change(
-        made.session,
-        actor=made.actor,
-        meeting=made.meeting,
-        attendance_id=made.attendee("karin"),
+        seed_meeting.session,
+        actor=seed_meeting.actor,
+        meeting=seed_meeting.meeting,
+        attendance_id=seed_meeting.attendee("karin"),
         kind=ChangeKind.ABSENT,
-        from_paragraph_id=made.paragraph(first),
-        to_paragraph_id=made.paragraph(last),
+        from_paragraph_id=seed_meeting.paragraph(first),
+        to_paragraph_id=seed_meeting.paragraph(last),
     )
 
 
-def move(made: SeedMeeting, number: int, step: int) -> None:
+def move_paragraph(seed_meeting: SeedMeeting, number: int, step: int) -> None:
     """Move a § by its number."""
     writing.move_paragraph(
-        made.session,
-        actor=made.actor,
-        meeting=made.meeting,
-        paragraph_id=made.paragraph(number),
+        seed_meeting.session,
+        actor=seed_meeting.actor,
+        meeting=seed_meeting.meeting,
+        paragraph_id=seed_meeting.paragraph(number),
         step=step,
     )
 
 
-def remove(made: SeedMeeting, number: int) -> None:
+def remove_paragraph(seed_meeting: SeedMeeting, number: int) -> None:
     """Remove a § by its number."""
     writing.remove_paragraph(
-        made.session,
-        actor=made.actor,
-        meeting=made.meeting,
-        paragraph_id=made.paragraph(number),
+        seed_meeting.session,
+        actor=seed_meeting.actor,
+        meeting=seed_meeting.meeting,
+        paragraph_id=seed_meeting.paragraph(number),
     )
 
 
-def headings(made: SeedMeeting) -> list[str]:
-    return [paragraph.heading for paragraph in made.facts.paragraphs]
+def list_headings(seed_meeting: SeedMeeting) -> list[str]:
+    return [paragraph.heading for paragraph in seed_meeting.facts.paragraphs]
 
 
 def test_the_paragraphs_come_from_the_agenda_with_standing_sentences(opened: SeedMeeting) -> None:
@@ -68,20 +68,20 @@ def test_the_paragraphs_come_from_the_agenda_with_standing_sentences(opened: See
 
 
 def test_information_under_another_item_becomes_part_of_its_paragraph(db_session: Session) -> None:
-    made = seed_minutes_summoned(db_session)
+    seed_meeting = seed_minutes_summoned(db_session)
     for heading in ("Rapport från Timrå", "Rapport från Sollefteå"):
         agenda.add_item(
             db_session,
-            actor=made.actor,
-            meeting=made.meeting,
+            actor=seed_meeting.actor,
+            meeting=seed_meeting.meeting,
             heading=heading,
             kind=ItemKind.INFORMATION,
             background="Så var det.",
             subordinate=True,
         )
-    open_meeting(db_session, actor=made.actor, meeting=made.meeting)
-    assert len(made.facts.paragraphs) == 14
-    assert made.facts.at(14).background.blocks[-4:] == [
+    open_meeting(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting)
+    assert len(seed_meeting.facts.paragraphs) == 14
+    assert seed_meeting.facts.at(14).background.blocks[-4:] == [
         {"mellanrubrik": "Rapport från Timrå"},
         {"stycke": "Så var det."},
         {"mellanrubrik": "Rapport från Sollefteå"},
@@ -90,26 +90,26 @@ def test_information_under_another_item_becomes_part_of_its_paragraph(db_session
 
 
 def test_paragraphs_move_up_and_down_but_not_out(opened: SeedMeeting) -> None:
-    before = headings(opened)
-    move(opened, 63, -1)
-    assert headings(opened)[5:7] == [before[6], before[5]]
-    move(opened, 57, -1)
-    assert headings(opened)[0] == before[0]
+    before = list_headings(opened)
+    move_paragraph(opened, 63, -1)
+    assert list_headings(opened)[5:7] == [before[6], before[5]]
+    move_paragraph(opened, 57, -1)
+    assert list_headings(opened)[0] == before[0]
 
 
-def test_a_move_that_turns_an_exception_round_is_refused(opened: SeedMeeting) -> None:
-    absent(opened, 62, 63)
+def test_move_that_reverses_an_absence_span_is_refused(opened: SeedMeeting) -> None:
+    mark_karin_absent(opened, 62, 63)
     with pytest.raises(DomainError, match=r"minutes\.breaks_attendance"):
-        move(opened, 62, 1)
-    move(opened, 66, 1)
+        move_paragraph(opened, 62, 1)
+    move_paragraph(opened, 66, 1)
 
 
 def test_a_paragraph_named_in_the_attendance_is_not_removed(opened: SeedMeeting) -> None:
-    absent(opened, 62, 64)
+    mark_karin_absent(opened, 62, 64)
     for number in (62, 64):
         with pytest.raises(DomainError, match=r"minutes\.used_in_attendance"):
-            remove(opened, number)
-    remove(opened, 63)
+            remove_paragraph(opened, number)
+    remove_paragraph(opened, 63)
     assert [p.place for p in opened.facts.paragraphs] == list(range(1, 14))
 
 
@@ -119,17 +119,17 @@ def test_numbered_paragraphs_stay_and_new_ones_come_last_num(opened: SeedMeeting
         row.series, row.number = opened.facts.series, paragraph.number
         opened.session.flush()
     with pytest.raises(DomainError, match=r"minutes\.numbered"):
-        move(opened, 62, 1)
+        move_paragraph(opened, 62, 1)
     with pytest.raises(DomainError, match=r"minutes\.numbered"):
-        remove(opened, 62)
-    made = writing.add_paragraph(
+        remove_paragraph(opened, 62)
+    new_paragraph = writing.add_paragraph(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
         heading="Tillägg",
         after_id=opened.paragraph(60),
     )
-    assert made.position == 15
+    assert new_paragraph.position == 15
     assert all(p.numbered for p in opened.facts.paragraphs[:14])
     assert not opened.facts.at(15).numbered
 
@@ -143,7 +143,7 @@ def test_a_new_paragraph_follows_the_one_that_was_chosen(opened: SeedMeeting) ->
         kind=ItemKind.INFORMATION,
         after_id=opened.paragraph(60),
     )
-    assert headings(opened)[4] == "Brådskande fråga"
+    assert list_headings(opened)[4] == "Brådskande fråga"
     assert opened.facts.at(5).added
     assert [p.place for p in opened.facts.paragraphs] == list(range(1, 16))
 
@@ -177,58 +177,63 @@ def test_a_paragraph_of_another_meeting_is_not_found(opened: SeedMeeting) -> Non
 
 
 def test_additions_need_an_agenda_and_something_added(db_session: Session) -> None:
-    made = seed_minutes_summoned(db_session)
+    seed_meeting = seed_minutes_summoned(db_session)
     late = db_session.query(AgendaItem).filter_by(added_late=True).one()
     late.added_late = False
-    open_meeting(db_session, actor=made.actor, meeting=made.meeting)
+    open_meeting(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting)
 
     def name() -> None:
         writing.write_additions_to_agenda_decision(
-            db_session, actor=made.actor, meeting=made.meeting
+            db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting
         )
 
     with pytest.raises(DomainError, match=r"minutes\.no_additions"):
         name()
-    remove(made, 58)
+    remove_paragraph(seed_meeting, 58)
     with pytest.raises(DomainError, match=r"minutes\.no_agenda_paragraph"):
         name()
 
 
-def close(made: SeedMeeting, at: time) -> None:
+def close_at(seed_meeting: SeedMeeting, closed_at: time) -> None:
     """Close the meeting."""
-    close_meeting(made.session, actor=made.actor, meeting=made.meeting, closed_at=at)
+    close_meeting(
+        seed_meeting.session,
+        actor=seed_meeting.actor,
+        meeting=seed_meeting.meeting,
+        closed_at=closed_at,
+    )
 
 
 def test_the_closing_time_comes_after_the_opening(opened: SeedMeeting) -> None:
     with pytest.raises(DomainError, match=r"minutes\.closed_before_opened"):
-        close(opened, time(9))
-    close(opened, time(9, 1))
+        close_at(opened, time(9))
+    close_at(opened, time(9, 1))
     with pytest.raises(DomainError, match=r"transition\.not_allowed"):
-        close(opened, time(15))
+        close_at(opened, time(15))
 
 
-def test_the_closing_paragraph_tells_the_time_when_there_is_one(opened: SeedMeeting) -> None:
+def test_closing_paragraph_gets_the_closing_time(opened: SeedMeeting) -> None:
     row = opened.session.get_one(Paragraph, opened.paragraph(70))
     row.standing = StandingPart.CLOSING
     row.background = ""
-    close(opened, time(14))
+    close_at(opened, time(14))
     assert opened.facts.at(14).background.endswith("avslutar sammanträdet kl. 14.00.")
 
 
 def test_a_meeting_without_paragraphs_or_opening_time_can_be_closed(opened: SeedMeeting) -> None:
     for number in range(70, 56, -1):
-        remove(opened, number)
+        remove_paragraph(opened, number)
     opened.session.query(Minutes).one().opened_at = None
-    close(opened, time(8))
+    close_at(opened, time(8))
     assert opened.facts.span == ""
 
 
 def test_a_paragraph_that_was_never_on_the_agenda_is_put_back_without_an_item(
     opened: SeedMeeting,
 ) -> None:
-    session, about = opened.session, {"actor": opened.actor, "meeting": opened.meeting}
-    made = writing.add_paragraph(session, heading="Lokalen", **about)
-    writing.remove_paragraph(session, paragraph_id=made.id, **about)
+    session, common_args = opened.session, {"actor": opened.actor, "meeting": opened.meeting}
+    paragraph = writing.add_paragraph(session, heading="Lokalen", **common_args)
+    writing.remove_paragraph(session, paragraph_id=paragraph.id, **common_args)
     [removed] = audit_log.list_entries(session, opened.meeting, limit=1)
 
     writing.restore_paragraph(session, opened.actor, opened.meeting, removed)

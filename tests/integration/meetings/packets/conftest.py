@@ -9,7 +9,7 @@ import pytest
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services import annexes
 from tests.factories import meetings as make
-from tests.unit.meetings.packets.test_joining import drawn
+from tests.unit.meetings.packets.test_joining import build_pdf
 
 
 @pytest.fixture
@@ -22,20 +22,20 @@ def meeting(db_session, world):
 def add(db_session, director, meeting):
     """``add("Ansökan.pdf", content)`` puts an annex on the first item."""
 
-    def one(filename: str, content: bytes = b"") -> None:
+    def add_annex(filename: str, content: bytes = b"") -> None:
         annexes.add_annex(
             db_session,
             actor=director,
             meeting=meeting,
             item_id=agenda.list_item_entities(db_session, meeting.id)[0].id,
             filename=filename,
-            content=content or drawn(f"Innehållet i {filename}"),
+            content=content or build_pdf(f"Innehållet i {filename}"),
         )
 
-    return one
+    return add_annex
 
 
-def word(text: str) -> bytes:
+def build_word_file(text: str) -> bytes:
     """Return a Word file with a text."""
     import docx
 

@@ -35,22 +35,22 @@ def test_an_office_file_becomes_pdf_once_when_its_summons_is_sent(db_session, cl
         )
     db_session.commit()
     making.convert_next_annex()
-    assert made(db_session) == 0, "nobody has been sent it yet"
+    assert count_pdf_copies(db_session) == 0, "nobody has been sent it yet"
 
     make.send_summons(db_session, world, meeting)
     db_session.commit()
     for _ in range(2):
         making.convert_next_annex()
-        assert made(db_session) == 1
+        assert count_pdf_copies(db_session) == 1
 
 
-def made(session):
-    found = len(session.scalars(select(PdfCopy)).all())
+def count_pdf_copies(session):
+    copy_count = len(session.scalars(select(PdfCopy)).all())
     session.commit()
-    return found
+    return copy_count
 
 
-def test_a_file_that_cannot_become_pdf_is_told_of_once(db_session, clock, monkeypatch, caplog):
+def test_failed_pdf_conversion_is_logged_once(db_session, clock, monkeypatch, caplog):
     world = create_world(db_session)
     meeting = make.create_meeting(db_session, world)
     file = {"filename": "underlag.docx", "content": files.read_disk_template(KALLELSE)}
@@ -63,5 +63,5 @@ def test_a_file_that_cannot_become_pdf_is_told_of_once(db_session, clock, monkey
     for _ in range(2):
         making.convert_next_annex()
 
-    assert made(db_session) == 0
+    assert count_pdf_copies(db_session) == 0
     assert caplog.text.count("En bilaga kan inte visas") == 1

@@ -23,9 +23,9 @@ from app.meetings.packets import queries, services
 from app.meetings.packets.models import Packet, PdfCopy
 from app.meetings.packets.services import making
 from tests.factories import meetings as make
-from tests.integration.meetings.packets.conftest import word
-from tests.unit.documents.pdf.test_shown import form, layer, layered
-from tests.unit.meetings.packets.test_joining import drawn
+from tests.integration.meetings.packets.conftest import build_word_file
+from tests.unit.documents.pdf.test_shown import layer, layered, make_form_pdf
+from tests.unit.meetings.packets.test_joining import build_pdf
 
 pytestmark = [
     pytest.mark.libreoffice,
@@ -33,28 +33,28 @@ pytestmark = [
 ]
 
 
-def texts(packet: Packet) -> list[str]:
+def list_page_texts(packet: Packet) -> list[str]:
     content = files.read_content(packet.file_version)
     return [page.extract_text() for page in pypdf.PdfReader(BytesIO(content)).pages]
 
 
-def made(db_session, packet: Packet) -> Packet:
+def run_packet_job(db_session, packet: Packet) -> Packet:
     db_session.commit()
     assert making.build_next_packet()
     db_session.expire_all()
     return packet
 
 
-def picture() -> bytes:
+def build_png() -> bytes:
     stream = BytesIO()
     Image.new("RGB", (30, 20)).save(stream, "PNG")
     return stream.getvalue()
 
 
-def broken_word() -> bytes:
+def build_broken_word_file() -> bytes:
     """Return a file that claims to be a Word document but has invalid contents."""
     stream = BytesIO()
-    with ZipFile(BytesIO(word("Hel"))) as whole, ZipFile(stream, "w") as broken:
+    with ZipFile(BytesIO(build_word_file("Hel"))) as whole, ZipFile(stream, "w") as broken:
         for name in whole.namelist():
             if name == "[Content_Types].xml":
                 broken.writestr(name, whole.read(name))
@@ -62,8 +62,8 @@ def broken_word() -> bytes:
     return stream.getvalue()
 
 
-def locked() -> bytes:
-    writer = pypdf.PdfWriter(BytesIO(drawn("Hemlig")))
+def build_encrypted_pdf() -> bytes:
+    writer = pypdf.PdfWriter(BytesIO(build_pdf("Hemlig")))
     writer.encrypt("hemligt", algorithm="RC4-128")
     stream = BytesIO()
     writer.write(stream)
@@ -72,17 +72,19 @@ def locked() -> bytes:
 
 def test_the_whole_packet_is_one_pdf(db_session, world, director, meeting, add):
     add("Ansökan.pdf")
-    add("Tjänsteskrivelse.docx", word("Skrivet i Word"))
-    add("Karta.png", picture())
+    add("Tjänsteskrivelse.docx", build_word_file("Skrivet i Word"))
+    add("Karta.png", build_png())
     add("Siffror.csv", "År;Antal\n2016;12\n".encode())
     make.send_summons(db_session, world, meeting)
 
-    packet = made(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
+    packet = run_packet_job(
+        db_session, services.request_packet(db_session, actor=director, meeting=meeting)
+    )
 
     assert (packet.state, packet.done_papers, packet.total_papers) == (JobState.DONE, 5, 5)
     assert (packet.tries, packet.left_out, packet.of_draft) == (1, 0, False)
     assert packet.file_version.filename == "Handlingar 2017-02-24.pdf"
-    front, summons, *annexes = texts(packet)
+    front, summons, *annexes = list_page_texts(packet)
     assert packet.pages == 2 + len(annexes)
     assert "Bilaga 2, Tjänsteskrivelse" in front
     assert "Utkast" not in front
@@ -102,29 +104,33 @@ def test_the_whole_packet_is_one_pdf(db_session, world, director, meeting, add):
 
 
 def test_annexes_look_as_in_their_own_files(db_session, director, meeting, add):
-    add("Blankett.pdf", form(undrawn=True))
+    add("Blankett.pdf", make_form_pdf(undrawn=True))
     add("Karta.pdf", layered(layer("Karta", "Gata") + layer("Namn", "Boende")))
 
-    packet = made(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
+    packet = run_packet_job(
+        db_session, services.request_packet(db_session, actor=director, meeting=meeting)
+    )
 
-    *_, filled_in, map_of_streets = texts(packet)
+    *_, filled_in, map_of_streets = list_page_texts(packet)
     assert "Åsa Öberg" in filled_in
     assert "Gata" in map_of_streets
     assert "Boende" not in map_of_streets
 
 
-def test_what_cannot_be_shown_gets_a_page_that_says_where_it_is(
+def test_unreadable_annex_gets_a_placeholder_page_with_its_url(
     db_session, director, meeting, add, app
 ):
     add("Trasig.pdf", make.PDF)
-    add("Låst.pdf", locked())
-    add("Trasig.docx", broken_word())
+    add("Låst.pdf", build_encrypted_pdf())
+    add("Trasig.docx", build_broken_word_file())
     add("Trasig.png", b"\x89PNG\r\n\x1a\n" + b"x" * 40)
 
-    packet = made(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
+    packet = run_packet_job(
+        db_session, services.request_packet(db_session, actor=director, meeting=meeting)
+    )
 
     assert (packet.state, packet.left_out, packet.of_draft) == (JobState.DONE, 4, True)
-    front, _, broken, closed, odd, image = texts(packet)
+    front, _, broken, closed, odd, image = list_page_texts(packet)
     assert "Utkast. Kallelsen är inte skickad." in front
     assert "Bilaga 1, Trasig" in broken
     assert "skadad" in broken
@@ -137,7 +143,7 @@ def test_what_cannot_be_shown_gets_a_page_that_says_where_it_is(
     assert "Bilden är skadad" in image
 
 
-def test_a_kind_that_is_not_known_and_a_file_that_is_gone_are_told(
+def test_unknown_type_and_missing_file_get_placeholder_pages(
     db_session, director, meeting, add, app
 ):
     add("Ansökan.pdf")
@@ -163,36 +169,40 @@ def test_a_kind_that_is_not_known_and_a_file_that_is_gone_are_told(
 def test_progress_is_stored_as_it_goes(db_session, director, meeting, add, monkeypatch):
     for number in range(3):
         add(f"Bilaga {number}.pdf")
-    seen, part_of = [], making.convert_paper
+    progress, part_of = [], making.convert_paper
 
     def watched(*args):
         with db.new_session(read_only=True) as other:
             packet = other.scalars(select(Packet)).one()
-            seen.append((packet.state, packet.done_papers, packet.total_papers))
+            progress.append((packet.state, packet.done_papers, packet.total_papers))
         return part_of(*args)
 
     monkeypatch.setattr(making, "convert_paper", watched)
-    made(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
+    run_packet_job(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
 
-    assert seen == [(JobState.RUNNING, done, 4) for done in (1, 2, 3)]
+    assert progress == [(JobState.RUNNING, done, 4) for done in (1, 2, 3)]
 
 
 def test_an_office_file_is_made_once_and_kept_for_the_next_packet(
     db_session, director, meeting, add, monkeypatch
 ):
-    add("Tjänsteskrivelse.docx", word("Skrivet i Word"))
-    first = made(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
+    add("Tjänsteskrivelse.docx", build_word_file("Skrivet i Word"))
+    first = run_packet_job(
+        db_session, services.request_packet(db_session, actor=director, meeting=meeting)
+    )
     assert db_session.scalar(select(func.count()).select_from(PdfCopy)) == 2
 
     monkeypatch.setenv("PATH", "/finns/inte")
-    second = made(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
+    second = run_packet_job(
+        db_session, services.request_packet(db_session, actor=director, meeting=meeting)
+    )
 
     assert second.state is JobState.DONE
-    assert texts(first) == texts(second)
+    assert list_page_texts(first) == list_page_texts(second)
     assert second.file_version.document_id == first.file_version.document_id
 
 
-def test_two_who_make_the_same_copy_at_once_keep_one(db_session, app):
+def test_duplicate_pdf_copies_are_stored_once(db_session, app):
     first = get_storage().put(b"first")
     for content in (b"first", b"first", b"second"):
         making._store_pdf_copy("a" * 64, get_storage().put(content))
@@ -202,40 +212,42 @@ def test_two_who_make_the_same_copy_at_once_keep_one(db_session, app):
     assert db_session.scalar(select(func.count()).select_from(PdfCopy)) == 1
 
 
-def test_without_libreoffice_it_waits_until_that_is_there(
+def test_packet_stays_queued_until_libreoffice_is_available(
     db_session, director, meeting, add, monkeypatch, clock
 ):
-    add("Tjänsteskrivelse.docx", word("Skrivet i Word"))
+    add("Tjänsteskrivelse.docx", build_word_file("Skrivet i Word"))
     with monkeypatch.context() as without:
         without.setenv("PATH", "/finns/inte")
-        packet = made(
+        packet = run_packet_job(
             db_session, services.request_packet(db_session, actor=director, meeting=meeting)
         )
     assert packet.state is JobState.QUEUED
     assert "LibreOffice inte är installerat" in packet.trouble
 
     clock.move(minutes=2)
-    assert made(db_session, packet).state is JobState.DONE
+    assert run_packet_job(db_session, packet).state is JobState.DONE
 
 
 def test_an_annex_in_word_needs_libreoffice_too(
     db_session, world, director, meeting, add, monkeypatch
 ):
     make.send_summons(db_session, world, meeting)
-    made(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
-    add("Tjänsteskrivelse.docx", word("Skrivet i Word"))
+    run_packet_job(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
+    add("Tjänsteskrivelse.docx", build_word_file("Skrivet i Word"))
     sent = make.send_summons(db_session, world, meeting).file_version
     db_session.add(
-        PdfCopy(source_sha256=sent.sha256, pdf_sha256=get_storage().put(drawn("Kallelse")))
+        PdfCopy(source_sha256=sent.sha256, pdf_sha256=get_storage().put(build_pdf("Kallelse")))
     )
     monkeypatch.setenv("PATH", "/finns/inte")
 
-    packet = made(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
+    packet = run_packet_job(
+        db_session, services.request_packet(db_session, actor=director, meeting=meeting)
+    )
 
     assert packet.state is JobState.QUEUED
 
 
-def test_one_that_is_under_way_is_not_asked_for_twice(db_session, director, meeting, add):
+def test_pending_packet_is_not_requested_twice(db_session, director, meeting, add):
     first = services.request_packet(db_session, actor=director, meeting=meeting)
 
     assert services.request_packet(db_session, actor=director, meeting=meeting) is first
@@ -254,7 +266,7 @@ def test_a_killed_worker_is_followed_by_another(db_session, director, meeting, a
     assert (packet.state, packet.tries) == (JobState.DONE, 2)
 
 
-def test_what_fails_is_tried_again_and_given_up_in_the_end(
+def test_failing_job_is_retried_and_finally_marked_failed(
     db_session, director, meeting, add, clock, monkeypatch
 ):
     packet = services.request_packet(db_session, actor=director, meeting=meeting)
@@ -280,7 +292,7 @@ def test_annexes_without_an_item_come_last(db_session, director, meeting, add):
     add("Ansökan.pdf")
     add_annex(
         db_session, actor=director, meeting=meeting, item_id=None,
-        filename="Lös.pdf", content=drawn("Lös"),
+        filename="Lös.pdf", content=build_pdf("Lös"),
     )  # fmt: skip
 
     chapters = services.build_contents(db_session, meeting).chapters
@@ -288,7 +300,7 @@ def test_annexes_without_an_item_come_last(db_session, director, meeting, add):
     assert (chapters[-1].name, chapters[-1].papers[0].title) == ("Bilagor utan ärende", "Lös")
 
 
-def test_the_worker_does_it_in_its_round(app, db_session, director, meeting, add, tmp_path):
+def test_worker_round_builds_the_packet(app, db_session, director, meeting, add, tmp_path):
     packet = services.request_packet(db_session, actor=director, meeting=meeting)
     db_session.commit()
 

@@ -86,7 +86,7 @@ class TestMaking:
         assert "Handlingarna har ändrats" in office.get(PACKET).words
 
 
-def test_what_went_wrong_is_told_and_it_can_be_asked_for_again(
+def test_failed_packet_shows_the_reason_and_can_be_requested_again(
     office, db_session, director, meeting
 ):
     packet = services.request_packet(db_session, actor=director, meeting=meeting)
@@ -112,7 +112,7 @@ def test_an_empty_agenda_makes_no_packet(office, db_session, director, meeting):
     assert db_session.query(Packet).count() == 0
 
 
-def test_only_the_office_makes_and_only_readers_read(
+def test_only_the_office_requests_packets_and_only_readers_see_them(
     office, member, new_client, sign_in, db_session, world, meeting
 ):
     make.send_summons(db_session, world, meeting)

@@ -10,9 +10,9 @@ from tests.factories import meetings as make
 @pytest.fixture
 def meeting(db_session, world):
     """The meeting of 2017-02-24 with thirteen items and eight annexes, summoned to."""
-    made = make.create_seed_meeting(db_session, world)
-    make.send_summons(db_session, world, made)
-    return made
+    summoned_meeting = make.create_seed_meeting(db_session, world)
+    make.send_summons(db_session, world, summoned_meeting)
+    return summoned_meeting
 
 
 @pytest.fixture

@@ -23,9 +23,9 @@ PAGE = "/sammantraden/2017-02-24/las-handlingar"
 def annex(db_session, world, meeting):
     """``annex("rapport.pdf", innehåll)`` adds an annex and sends the summons."""
 
-    def do(filename, content):
+    def add_and_send(filename, content):
         item = agenda.add_item(db_session, actor=None, meeting=meeting, heading="Rapporten")
-        found = annexes.add_annex(
+        added = annexes.add_annex(
             db_session,
             actor=make.director(world),
             meeting=meeting,
@@ -34,41 +34,41 @@ def annex(db_session, world, meeting):
             content=content,
         )
         make.send_summons(db_session, world, meeting)
-        return found
+        return added
 
-    return do
+    return add_and_send
 
 
-def pictures(page, number):
+def list_page_images(page, number):
     """Return the pictures of the pages of one annex."""
     return [i for i in page.tree.iter("img") if f"/bilaga/{number}/sida/" in (i.get("src") or "")]
 
 
-def test_the_pages_of_a_pdf_stand_under_its_item(member, annex):
+def test_pdf_pages_are_shown_under_their_item(member, annex):
     number = annex("rapport.pdf", one_page_pdf("Rapport")).number
 
-    (one,) = pictures(member.get(PAGE), number)
+    (image_tag,) = list_page_images(member.get(PAGE), number)
 
-    assert one.get("alt") == f"Bilaga {number}, sida 1 av 1"
-    answer = member.get(one.get("src"))
-    drawn = Image.open(BytesIO(answer.data))
+    assert image_tag.get("alt") == f"Bilaga {number}, sida 1 av 1"
+    response = member.get(image_tag.get("src"))
+    drawn = Image.open(BytesIO(response.data))
     assert (drawn.format, drawn.width, drawn.height) == (
         "WEBP",
-        int(one.get("width")),
-        int(one.get("height")),
+        int(image_tag.get("width")),
+        int(image_tag.get("height")),
     )
     assert drawn.convert("L").getextrema()[0] < 100, "the page is empty"
 
 
 def test_a_word_file_is_read_on_the_page_once_it_has_become_pdf(member, db_session, annex):
     added = annex("underlag.docx", files.read_disk_template(KALLELSE))
-    assert not pictures(member.get(PAGE), added.number)
+    assert not list_page_images(member.get(PAGE), added.number)
 
     copy = get_storage().put(one_page_pdf("Underlag"))
     db_session.add(PdfCopy(source_sha256=added.file_version.sha256, pdf_sha256=copy))
 
-    (one,) = pictures(member.get(PAGE), added.number)
-    assert member.get(one.get("src")).status_code == 200
+    (image_tag,) = list_page_images(member.get(PAGE), added.number)
+    assert member.get(image_tag.get("src")).status_code == 200
 
 
 def test_a_pdf_that_cannot_be_drawn_has_no_pages():
@@ -81,7 +81,7 @@ def test_there_is_no_page_after_the_last(member, annex):
     assert member.get(f"{PAGE}/bilaga/{number}/sida/2.webp").status_code == 404
 
 
-def test_what_is_to_be_decided_stands_before_why(member, db_session, world, meeting):
+def test_proposal_is_shown_before_the_background(member, db_session, world, meeting):
     agenda.add_item(
         db_session,
         actor=None,
@@ -97,5 +97,5 @@ def test_what_is_to_be_decided_stands_before_why(member, db_session, world, meet
     assert words.index("hyra lokalen") < words.index("Hyresavtalet går ut.")
 
 
-def test_a_roll_is_no_higher_than_can_be_shown():
+def test_very_tall_page_is_scaled_to_the_maximum_height():
     assert page_images._image_size(100, 100_000) == (5, 5000)

@@ -20,8 +20,8 @@ from tests.factories import meetings as make
 
 DAY = "/sammantraden/2017-02-24"
 PAGE = f"{DAY}/las-handlingar"
-STATEMENTS = 9
-WITH_CHANGES = 11  # whether the newest summons has been opened is asked too
+STATEMENT_BUDGET = 9
+STATEMENT_BUDGET_WITH_CHANGES = 11  # whether the newest summons has been opened is asked too
 PNG = b"\x89PNG\r\n\x1a\n" + b"\x00" * 24
 
 
@@ -29,7 +29,7 @@ PNG = b"\x89PNG\r\n\x1a\n" + b"\x00" * 24
 def add(db_session, director, meeting):
     """``add("namn.txt", innehåll)`` puts an annex on the first item."""
 
-    def do(filename, content, **values):
+    def add_annex(filename, content, **values):
         return annexes.add_annex(
             db_session,
             actor=director,
@@ -40,7 +40,7 @@ def add(db_session, director, meeting):
             **values,
         )
 
-    return do
+    return add_annex
 
 
 @pytest.fixture
@@ -49,7 +49,7 @@ def send(db_session, world, meeting):
     return partial(make.send_summons, db_session, world, meeting)
 
 
-class TestWhatItHolds:
+class TestContents:
     def test_every_item_with_background_proposal_and_papers(self, member, db_session, meeting):
         page = member.get(PAGE)
 
@@ -77,12 +77,14 @@ class TestWhatItHolds:
 
         assert "Väljs: två revisorer, för 2018" in member.get(PAGE).words
 
-    def test_the_list_leads_to_every_item(self, member, db_session, meeting):
+    def test_table_of_contents_links_to_every_item(self, member, db_session, meeting):
         page = member.get(PAGE)
         (contents,) = [n for n in page.tree.iter("nav") if n.get("aria-label") == "Innehåll"]
 
-        wanted = [f"#arende-{item.id}" for item in agenda.load_agenda(db_session, meeting.id)]
-        assert [a.get("href") for a in contents.iter("a")] == wanted
+        expected_hrefs = [
+            f"#arende-{item.id}" for item in agenda.load_agenda(db_session, meeting.id)
+        ]
+        assert [a.get("href") for a in contents.iter("a")] == expected_hrefs
 
     def test_pictures_and_texts_open_in_the_browser_and_others_are_saved(self, member, add, send):
         numbers = {
@@ -102,16 +104,16 @@ class TestWhatItHolds:
         (picture,) = [i for i in page.tree.iter("img") if "/sida/" not in i.get("src")]
         assert member.get(picture.get("src")).data == PNG
 
-        given = {name: member.get(f"{PAGE}/bilaga/{n}") for name, n in numbers.items()}
-        for answer in given.values():
-            assert answer.headers["Content-Disposition"].startswith("inline")
-            assert answer.headers["X-Content-Type-Options"] == "nosniff"
-            assert "script-src" not in answer.headers["Content-Security-Policy"]
-        assert given["anteckning.txt"].headers["Content-Type"] == "text/plain; charset=utf-8"
-        assert "windows-1252" in given["gammal.txt"].headers["Content-Type"]
-        assert "utf-16" in given["bred.txt"].headers["Content-Type"]
-        assert given["tal.csv"].headers["Content-Type"] == "text/plain; charset=utf-8"
-        assert given["underlag.pdf"].headers["Content-Type"] == "application/pdf"
+        responses = {name: member.get(f"{PAGE}/bilaga/{n}") for name, n in numbers.items()}
+        for response in responses.values():
+            assert response.headers["Content-Disposition"].startswith("inline")
+            assert response.headers["X-Content-Type-Options"] == "nosniff"
+            assert "script-src" not in response.headers["Content-Security-Policy"]
+        assert responses["anteckning.txt"].headers["Content-Type"] == "text/plain; charset=utf-8"
+        assert "windows-1252" in responses["gammal.txt"].headers["Content-Type"]
+        assert "utf-16" in responses["bred.txt"].headers["Content-Type"]
+        assert responses["tal.csv"].headers["Content-Type"] == "text/plain; charset=utf-8"
+        assert responses["underlag.pdf"].headers["Content-Type"] == "application/pdf"
         seed = member.get(f"{PAGE}/bilaga/1")
         if seed.headers["Content-Type"].startswith("application/vnd"):
             assert seed.headers["Content-Disposition"].startswith("attachment")
@@ -153,12 +155,12 @@ class TestWhatItHolds:
         assert "Det finns inga ärenden än" in words
 
 
-class TestWhatIsNew:
+class TestChangeMarks:
     def test_nothing_is_marked_the_first_times(self, member):
         assert "sedan du läste" not in member.get(PAGE).words
         assert "sedan du läste" not in member.get(PAGE).words
 
-    def test_what_has_changed_is_marked_until_one_says_to_have_read_it(
+    def test_changes_are_marked_until_the_reader_marks_them_read(
         self, member, as_user, world, db_session, director, meeting, add, send
     ):
         member.get(PAGE)
@@ -176,24 +178,24 @@ class TestWhatIsNew:
         assert "Allt är markerat som läst" in member.get(PAGE).words
         assert "sedan du läste" not in member.get(PAGE).words
 
-    def test_whoever_has_read_the_papers_has_opened_the_summons(
+    def test_reading_the_papers_counts_as_opening_the_summons(
         self, member, db_session, world, meeting
     ):
         sent = agenda_queries.find_last_summons_with_document(db_session, meeting.id)
         person_id = world.board_users[2].person_id
-        known = partial(sending.find_opened_at, db_session, person_id=person_id)
-        assert known(summons_id=sent.id) is None
+        get_opened_at = partial(sending.find_opened_at, db_session, person_id=person_id)
+        assert get_opened_at(summons_id=sent.id) is None
         member.get(PAGE)
-        assert known(summons_id=sent.id)
+        assert get_opened_at(summons_id=sent.id)
 
         add_item(db_session, actor=None, meeting=meeting, heading="Sent ärende")
         second = make.send_summons(db_session, world, meeting)
-        assert known(summons_id=second.id) is None
+        assert get_opened_at(summons_id=second.id) is None
         member.get(PAGE)
-        assert known(summons_id=second.id)
+        assert get_opened_at(summons_id=second.id)
 
 
-class TestWho:
+class TestAccess:
     @pytest.mark.parametrize("number", [0, 1, 2, 7])
     def test_the_board_reads_what_was_sent(self, as_user, world, meeting, number):
         assert as_user(world.board_users[number]).get(PAGE).status_code == 200
@@ -215,14 +217,16 @@ class TestWho:
             assert member.post(path, data={"text": "x"}).status_code in {303, 404}
         assert as_user(world.chair).get(PAGE).status_code == 200
 
-    def test_others_and_those_signed_out_do_not(self, as_user, client, sign_in, world, meeting):
+    def test_other_roles_and_anonymous_users_are_refused(
+        self, as_user, client, sign_in, world, meeting
+    ):
         assert client.get(PAGE).status_code == 303
         assert client.post(f"{PAGE}/anteckning/1", data={"text": "x"}).status_code == 401
         sign_in(client, Role.APPLICANT)
         assert client.get(PAGE).status_code == 403
         assert as_user(world.group_users[0]).get(PAGE).status_code == 403
 
-    def test_a_member_is_led_there_first(self, member, as_user, world):
+    def test_papers_are_the_primary_button_for_members(self, member, as_user, world):
         page = member.get(DAY)
         (button,) = [a for a in page.tree.iter("a") if "button-primary" in a.get("class", "")]
 
@@ -240,7 +244,7 @@ class TestSize:
         assert "reading reading-storst" in page.text
         assert [b.get("value") for b in pressed] == ["storst"]
 
-    def test_a_size_that_does_not_exist_is_passed_over(self, member):
+    def test_unknown_text_size_is_ignored(self, member):
         member.post(f"{PAGE}/textstorlek", data={"size": "jatte"})
         member.set_cookie("klubba-text", "jatte")
 
@@ -263,12 +267,14 @@ class TestWithoutNetwork:
         assert "script-src 'self'" in answer.headers["Content-Security-Policy"]
         assert "unsafe" not in answer.headers["Content-Security-Policy"]
 
-    def test_the_way_in_may_see_every_page(self, client, world):
+    def test_entry_service_worker_has_site_wide_scope(self, client, world):
         answer = client.get("/sammantraden/utan-nat.js")
 
         assert answer.headers["Service-Worker-Allowed"] == "/"
 
-    def test_those_who_are_called_are_reminded_the_day_before(self, as_user, world, meeting, clock):
+    def test_members_are_reminded_of_offline_reading_the_day_before(
+        self, as_user, world, meeting, clock
+    ):
         reminded = []
         for now in ("2017-02-22T09:00", "2017-02-23T09:00", "2017-02-24T08:00"):
             clock.stop(now)
@@ -300,13 +306,13 @@ def test_25_items_and_60_annexes_take_as_many_statements_as_one(
     make.send_summons(db_session, world, meeting)
     member = as_user(world.board_users[2])
 
-    def statements():
+    def record_statements():
         member.get(PAGE)
-        with counting() as seen:
+        with counting() as executed:
             assert member.get(PAGE).status_code == 200
-        return seen
+        return executed
 
-    few = statements()
+    few = record_statements()
     items = list(agenda.load_agenda(db_session, meeting.id))
     for number in range(25 - len(items)):
         item = add_item(
@@ -327,10 +333,10 @@ def test_25_items_and_60_annexes_take_as_many_statements_as_one(
                 content=make.PDF,
             )
     make.send_summons(db_session, world, meeting)
-    assert len(statements()) <= WITH_CHANGES
+    assert len(record_statements()) <= STATEMENT_BUDGET_WITH_CHANGES
     member.post(PAGE)
-    many = statements()
+    many = record_statements()
 
     assert len(agenda.load_agenda(db_session, meeting.id)) == 25
     assert len(agenda.list_annexes(db_session, meeting.id)) >= 60
-    assert len(many) == len(few) <= STATEMENTS, "\n\n".join(many)
+    assert len(many) == len(few) <= STATEMENT_BUDGET, "\n\n".join(many)

@@ -13,16 +13,16 @@ PAGE = "/sammantraden/2016-11-18/granskning/utkast"
 
 @pytest.fixture
 def meeting(db_session, world):
-    meeting = cycle.drafted(db_session, world)
+    meeting = cycle.create_closed_meeting(db_session, world)
     db_session.commit()
     return meeting
 
 
-def comment(client, paragraph_id, text="Insatsen heter Coachen."):
+def post_comment(client, paragraph_id, text="Insatsen heter Coachen."):
     return client.post(f"{PAGE}/kommentera", data={"place": str(paragraph_id), "text": text})
 
 
-def list_open(db_session, meeting):
+def map_open_comments(db_session, meeting):
     db_session.expire_all()
     comments = queries.open_comments_by_paragraph(db_session, meeting.id)
     return {key: [row.text for row in rows] for key, rows in comments.items()}
@@ -31,13 +31,13 @@ def list_open(db_session, meeting):
 def test_the_chair_gets_the_draft_and_the_secretary_gets_the_comments(
     db_session, world, meeting, office, as_user, outbox, counting
 ):
-    paragraph = cycle.facts(db_session, meeting).at(5)
+    paragraph = cycle.load_minutes_facts(db_session, meeting).at(5)
     before, chair = len(outbox()), as_user(world.chair)
 
     office.post(f"{PAGE}/skicka")
     assert chair.get(PAGE).status_code == 200
-    comment(chair, paragraph.id)
-    comment(chair, 0, "Fel lokal.")
+    post_comment(chair, paragraph.id)
+    post_comment(chair, 0, "Fel lokal.")
     chair.post(f"{PAGE}/klar")
     chair.post(f"{PAGE}/klar")
 
@@ -45,7 +45,7 @@ def test_the_chair_gets_the_draft_and_the_secretary_gets_the_comments(
     secretary = world.director.person.email
     assert [mail.recipient for mail in mails] == [world.chair.person.email, secretary, secretary]
     assert PAGE in mails[0].body
-    assert list_open(db_session, meeting) == {
+    assert map_open_comments(db_session, meeting) == {
         paragraph.id: ["Insatsen heter Coachen."],
         None: ["Fel lokal."],
     }
@@ -58,7 +58,7 @@ def test_the_chair_gets_the_draft_and_the_secretary_gets_the_comments(
         assert row.version_label == "utkast"
     assert len(statements) == 1
     office.post(f"/sammantraden/2016-11-18/granskning/kommentar/{row.id}/atgardad")
-    assert list(list_open(db_session, meeting)) == [paragraph.id]
+    assert list(map_open_comments(db_session, meeting)) == [paragraph.id]
 
 
 def test_the_draft_does_not_exist_for_other_members(world, meeting, office, as_user):
@@ -66,7 +66,7 @@ def test_the_draft_does_not_exist_for_other_members(world, meeting, office, as_u
 
     for user in (world.board_users[2], world.auditor):
         client = as_user(user)
-        answers = [client.get(PAGE), comment(client, 0), client.post(f"{PAGE}/klar")]
+        answers = [client.get(PAGE), post_comment(client, 0), client.post(f"{PAGE}/klar")]
         assert [answer.status_code for answer in answers] == [404, 404, 404]
         assert client.post(f"{PAGE}/skicka").status_code in {403, 404}
 
@@ -74,13 +74,13 @@ def test_the_draft_does_not_exist_for_other_members(world, meeting, office, as_u
 def test_a_comment_outlives_its_paragraph_and_a_late_one_keeps_its_text(
     db_session, world, meeting, as_user
 ):
-    paragraph, chair = cycle.facts(db_session, meeting).at(5), as_user(world.chair)
-    comment(chair, paragraph.id)
+    paragraph, chair = cycle.load_minutes_facts(db_session, meeting).at(5), as_user(world.chair)
+    post_comment(chair, paragraph.id)
 
     writing.remove_paragraph(
         db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id
     )
-    late = comment(chair, paragraph.id, "En sak till.")
+    late = post_comment(chair, paragraph.id, "En sak till.")
 
     [row] = queries.open_comments_by_paragraph(db_session, meeting.id)[None]
     assert row.paragraph_heading == paragraph.heading
@@ -89,10 +89,10 @@ def test_a_comment_outlives_its_paragraph_and_a_late_one_keeps_its_text(
 
 def test_the_lock_ends_the_draft_and_keeps_its_comments(db_session, world, meeting, as_user):
     chair = as_user(world.chair)
-    comment(chair, 0, "Fel lokal.")
+    post_comment(chair, 0, "Fel lokal.")
 
     version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
-    late = comment(chair, 0, "För sent.")
+    late = post_comment(chair, 0, "För sent.")
 
     assert (late.status_code, late.value("text")) == (422, "För sent.")
     assert [row.text for row in queries.list_comments(db_session, version)] == ["Fel lokal."]

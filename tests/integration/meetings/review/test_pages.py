@@ -9,13 +9,18 @@ import pytest
 from app.meetings.minutes.services import freezing
 from app.meetings.review import queries
 from tests.factories import cycle
-from tests.integration.meetings.review.test_round import acting, change, refused, said
+from tests.integration.meetings.review.test_round import (
+    add_comment,
+    build_actor,
+    change_background,
+    send_back,
+)
 
 PAGE = "/sammantraden/2016-11-18/granskning"
 
 
-def frozen(db_session, world):
-    meeting, version = cycle.frozen(db_session, world)
+def freeze_minutes(db_session, world):
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     db_session.commit()
     return meeting, version, f"{PAGE}/{version.id}"
 
@@ -23,7 +28,7 @@ def frozen(db_session, world):
 def test_a_signer_reads_the_text_with_both_dates_and_is_noted_as_a_reader(
     db_session, world, as_user
 ):
-    _meeting, version, page = frozen(db_session, world)
+    _meeting, version, page = freeze_minutes(db_session, world)
 
     text = as_user(world.chair).get(page).text
 
@@ -36,26 +41,24 @@ def test_a_signer_reads_the_text_with_both_dates_and_is_noted_as_a_reader(
     assert queries.has_read(db_session, version_id=version.id, person_id=world.chair.person_id)
 
 
-def test_the_address_without_a_version_leads_to_the_newest(db_session, world, as_user):
-    frozen(db_session, world)
+def test_url_without_a_version_shows_the_newest(db_session, world, as_user):
+    freeze_minutes(db_session, world)
 
     assert as_user(world.director).get(PAGE).status_code == 200
     assert as_user(world.director).get("/sammantraden/2016-11-19/granskning").status_code == 404
 
 
 def test_there_is_no_round_before_anything_is_frozen(db_session, world, as_user):
-    cycle.drafted(db_session, world)
+    cycle.create_closed_meeting(db_session, world)
     db_session.commit()
 
     assert as_user(world.director).get(PAGE).status_code == 404
 
 
 @pytest.mark.parametrize("who", ["vice_chair", "auditor"])
-def test_rule_o5_the_round_does_not_exist_for_those_who_do_not_sign(
-    db_session, world, as_user, who
-):
-    _meeting, version, page = frozen(db_session, world)
-    kept = said(db_session, world, version)
+def test_rule_o5_review_is_hidden_from_non_signers(db_session, world, as_user, who):
+    _meeting, version, page = freeze_minutes(db_session, world)
+    comment = add_comment(db_session, world, version)
     db_session.commit()
     browser = as_user(getattr(world, who))
 
@@ -63,39 +66,39 @@ def test_rule_o5_the_round_does_not_exist_for_those_who_do_not_sign(
     assert browser.get(PAGE).status_code == 404
     for act in ("kommentera", "klar", "inte-klar", "skicka-tillbaka"):
         assert browser.post(f"{page}/{act}", data={"text": "Hej", "place": "0"}).status_code == 404
-    answer = browser.post(f"{PAGE}/kommentar/{kept.id}/atgardad")
-    assert answer.status_code in {403, 404}
-    assert "Klockslaget" not in answer.text
+    response = browser.post(f"{PAGE}/kommentar/{comment.id}/atgardad")
+    assert response.status_code in {403, 404}
+    assert "Klockslaget" not in response.text
 
 
 def test_a_version_of_another_meeting_is_not_found(db_session, world, as_user):
-    _meeting, version, _page = frozen(db_session, world)
-    cycle.frozen(db_session, world, cycle.date(2016, 12, 9))
-    kept = said(db_session, world, version)
+    _meeting, version, _page = freeze_minutes(db_session, world)
+    cycle.create_frozen_minutes(db_session, world, cycle.date(2016, 12, 9))
+    comment = add_comment(db_session, world, version)
     db_session.commit()
     browser = as_user(world.director)
 
     assert browser.get(f"/sammantraden/2016-12-09/granskning/{version.id}").status_code == 404
-    wrong = f"/sammantraden/2016-12-09/granskning/kommentar/{kept.id}/atgardad"
+    wrong = f"/sammantraden/2016-12-09/granskning/kommentar/{comment.id}/atgardad"
     assert browser.post(wrong).status_code == 404
 
 
 def test_a_comment_is_written_at_a_paragraph_and_seen_by_the_others(db_session, world, as_user):
-    _meeting, _version, page = frozen(db_session, world)
+    _meeting, _version, page = freeze_minutes(db_session, world)
 
-    answer = as_user(world.chair).post(
+    response = as_user(world.chair).post(
         f"{page}/kommentera", data={"place": "5", "text": "Insatsen heter Coachen."}
     )
 
-    assert answer.status_code == 303
-    assert answer.headers["Location"].endswith("#granska-5")
-    seen = as_user(world.board_users[2]).get(page).text
-    assert "Insatsen heter Coachen." in seen
-    assert "§ 5: 1 inte avslutad" in seen
+    assert response.status_code == 303
+    assert response.headers["Location"].endswith("#granska-5")
+    page_text = as_user(world.board_users[2]).get(page).text
+    assert "Insatsen heter Coachen." in page_text
+    assert "§ 5: 1 inte avslutad" in page_text
 
 
 def test_a_comment_on_the_front_page(db_session, world, as_user):
-    _meeting, _version, page = frozen(db_session, world)
+    _meeting, _version, page = freeze_minutes(db_session, world)
 
     browser = as_user(world.administrator)
     browser.post(f"{page}/kommentera", data={"place": "0", "text": "Platsen är fel."})
@@ -104,7 +107,7 @@ def test_a_comment_on_the_front_page(db_session, world, as_user):
 
 
 def test_an_empty_comment_is_refused_at_its_place(db_session, world, as_user):
-    _meeting, _version, page = frozen(db_session, world)
+    _meeting, _version, page = freeze_minutes(db_session, world)
 
     answer = as_user(world.chair).post(f"{page}/kommentera", data={"place": "5", "text": " "})
 
@@ -114,8 +117,8 @@ def test_an_empty_comment_is_refused_at_its_place(db_session, world, as_user):
 
 
 @pytest.mark.parametrize("place", ["", "x", "77", "99999999999"])
-def test_a_place_that_is_not_there_is_not_found(db_session, world, as_user, place):
-    _meeting, _version, page = frozen(db_session, world)
+def test_comment_on_an_unknown_paragraph_is_not_found(db_session, world, as_user, place):
+    _meeting, _version, page = freeze_minutes(db_session, world)
 
     answer = as_user(world.chair).post(f"{page}/kommentera", data={"place": place, "text": "Hej"})
 
@@ -125,8 +128,8 @@ def test_a_place_that_is_not_there_is_not_found(db_session, world, as_user, plac
 def test_a_comment_on_a_version_that_is_unlocked_meanwhile_is_kept_on_the_page(
     db_session, world, as_user
 ):
-    _meeting, version, page = frozen(db_session, world)
-    refused(db_session, version, world.board_users[2])
+    _meeting, version, page = freeze_minutes(db_session, world)
+    send_back(db_session, version, world.board_users[2])
     db_session.commit()
 
     answer = as_user(world.chair).post(f"{page}/kommentera", data={"place": "0", "text": "Hej du"})
@@ -136,8 +139,8 @@ def test_a_comment_on_a_version_that_is_unlocked_meanwhile_is_kept_on_the_page(
     assert "Hej du" in answer.text
 
 
-def test_a_signer_marks_and_takes_it_back(db_session, world, as_user):
-    _meeting, _version, page = frozen(db_session, world)
+def test_signer_sets_and_removes_the_ready_mark(db_session, world, as_user):
+    _meeting, _version, page = freeze_minutes(db_session, world)
     browser = as_user(world.chair)
 
     assert browser.post(f"{page}/klar").status_code == 303
@@ -146,9 +149,9 @@ def test_a_signer_marks_and_takes_it_back(db_session, world, as_user):
     assert "Du har klarmarkerat" not in browser.get(page).text
 
 
-def test_a_mark_on_what_is_unlocked_says_so(db_session, world, as_user):
-    _meeting, version, page = frozen(db_session, world)
-    refused(db_session, version, world.board_users[2])
+def test_ready_mark_on_an_unlocked_version_is_refused(db_session, world, as_user):
+    _meeting, version, page = freeze_minutes(db_session, world)
+    send_back(db_session, version, world.board_users[2])
     db_session.commit()
 
     answer = as_user(world.chair).post(f"{page}/klar")
@@ -160,12 +163,12 @@ def test_a_mark_on_what_is_unlocked_says_so(db_session, world, as_user):
 def test_rule_unl_a_signer_sends_the_minutes_back_and_the_secretary_sees_why(
     db_session, world, as_user
 ):
-    _meeting, version, page = frozen(db_session, world)
-    said(
+    _meeting, version, page = freeze_minutes(db_session, world)
+    add_comment(
         db_session,
         world,
         version,
-        place=queries.map_paragraph_ids(db_session, version.meeting_id)[5],
+        paragraph_id=queries.map_paragraph_ids(db_session, version.meeting_id)[5],
     )
     db_session.commit()
     attester = as_user(world.board_users[2])
@@ -186,33 +189,36 @@ def test_rule_unl_a_signer_sends_the_minutes_back_and_the_secretary_sees_why(
     assert "Återsänt till sekreteraren" in office.get("/sammantraden/2016-11-18/efter").text
 
 
-def test_the_secretary_sees_to_a_comment_where_the_paragraph_is_written(db_session, world, as_user):
-    _meeting, version, page = frozen(db_session, world)
+def test_secretary_resolves_a_comment_from_the_editor(db_session, world, as_user):
+    _meeting, version, page = freeze_minutes(db_session, world)
     place = queries.map_paragraph_ids(db_session, version.meeting_id)[5]
-    kept = said(db_session, world, version, place=place)
-    refused(db_session, version, world.chair)
+    comment = add_comment(db_session, world, version, paragraph_id=place)
+    send_back(db_session, version, world.chair)
     db_session.commit()
     office = as_user(world.director)
 
-    answer = office.post(f"{PAGE}/kommentar/{kept.id}/atgardad")
+    response = office.post(f"{PAGE}/kommentar/{comment.id}/atgardad")
 
-    assert answer.headers["Location"].endswith("/protokoll/skriv?oppen=5#rad-5")
-    assert "Klockslaget stämmer inte." not in office.get(answer.headers["Location"]).text
+    assert response.headers["Location"].endswith("/protokoll/skriv?oppen=5#rad-5")
+    assert "Klockslaget stämmer inte." not in office.get(response.headers["Location"]).text
     assert "av Maj Lindell" in office.get(page).text
-    office.post(f"{PAGE}/kommentar/{kept.id}/oppna")
+    office.post(f"{PAGE}/kommentar/{comment.id}/oppna")
     assert "Inte avslutad" in office.get(page).text
 
 
-def test_the_office_sees_to_a_comment_while_the_minutes_are_frozen(db_session, world, as_user):
-    _meeting, version, _page = frozen(db_session, world)
+def test_office_resolves_a_comment_while_the_minutes_are_frozen(db_session, world, as_user):
+    _meeting, version, _page = freeze_minutes(db_session, world)
     place = queries.map_paragraph_ids(db_session, version.meeting_id)[5]
-    rows = [said(db_session, world, version, place=one) for one in (place, None)]
+    rows = [
+        add_comment(db_session, world, version, paragraph_id=paragraph_id)
+        for paragraph_id in (place, None)
+    ]
     db_session.commit()
     office = as_user(world.director)
 
-    found = [office.post(f"{PAGE}/kommentar/{row.id}/atgardad") for row in rows]
+    responses = [office.post(f"{PAGE}/kommentar/{row.id}/atgardad") for row in rows]
 
-    assert [one.headers["Location"].rpartition("#")[2] for one in found] == [
+    assert [response.headers["Location"].rpartition("#")[2] for response in responses] == [
         "granska-5",
         "granska-0",
     ]
@@ -220,21 +226,23 @@ def test_the_office_sees_to_a_comment_while_the_minutes_are_frozen(db_session, w
     assert signer.post(f"{PAGE}/kommentar/{rows[0].id}/oppna").status_code in {403, 404}
 
 
-def test_a_signer_is_told_where_she_signs_what_became_of_her_comments(db_session, world, as_user):
-    _meeting, version, page = frozen(db_session, world)
+def test_signing_page_shows_the_status_of_the_signers_comments(db_session, world, as_user):
+    _meeting, version, page = freeze_minutes(db_session, world)
     sign = "/sammantraden/2016-11-18/justering"
     chair, office = as_user(world.chair), as_user(world.director)
     assert "Dina kommentarer" not in chair.get(sign).text
     chair.post(f"{page}/kommentera", data={"place": "5", "text": "Beloppet är fel."})
     chair.post(f"{page}/kommentera", data={"place": "0", "text": "Vi började kl. 10."})
     office.post(f"{page}/kommentera", data={"place": "5", "text": "Det står så i beslutet."})
-    seen_to = queries.list_comments(db_session, version)[1]
-    office.post(f"{PAGE}/kommentar/{seen_to.id}/atgardad")
+    resolved = queries.list_comments(db_session, version)[1]
+    office.post(f"{PAGE}/kommentar/{resolved.id}/atgardad")
 
     words = chair.get(sign).words
 
-    own = "Din kommentar om § 5 Du: ”Beloppet är fel.” Maj Lindell: ”Det står så i beslutet.” "
-    assert own + "Inte avslutad" in words
+    comment_text = (
+        "Din kommentar om § 5 Du: ”Beloppet är fel.” Maj Lindell: ”Det står så i beslutet.” "
+    )
+    assert comment_text + "Inte avslutad" in words
     assert "Din kommentar om första sidan Du: ”Vi började kl. 10.” Avslutad" in words
     assert "Justerar du nu gäller den som den står." in words
     assert "Dina kommentarer" not in as_user(world.board_users[2]).get(sign).text
@@ -243,32 +251,32 @@ def test_a_signer_is_told_where_she_signs_what_became_of_her_comments(db_session
 def test_the_next_version_shows_each_signer_what_has_changed_since_they_read(
     db_session, world, as_user
 ):
-    meeting, version, page = frozen(db_session, world)
+    meeting, version, page = freeze_minutes(db_session, world)
     chair = as_user(world.chair)
     chair.get(page)
-    refused(db_session, version, world.chair)
-    change(db_session, world, meeting, "Tre insatser förlängs till sommaren.")
+    send_back(db_session, version, world.chair)
+    change_background(db_session, world, meeting, "Tre insatser förlängs till sommaren.")
     again = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
 
     summary = as_user(world.director).get(f"{PAGE}/{again.id}").text
-    seen = chair.get(f"{PAGE}/{again.id}").text
+    reader_page = chair.get(f"{PAGE}/{again.id}").text
     unread = as_user(world.board_users[2]).get(f"{PAGE}/{again.id}").text
 
-    said_so = "Läste version 1 den 21 november 2016; § 5 har ändrats sedan dess."
-    assert said_so in summary
-    assert "Texten har ändrats sedan du läste version 1" in seen
-    assert "<ins>" in seen
-    assert "till sommaren" in seen
+    summary_line = "Läste version 1 den 21 november 2016; § 5 har ändrats sedan dess."
+    assert summary_line in summary
+    assert "Texten har ändrats sedan du läste version 1" in reader_page
+    assert "<ins>" in reader_page
+    assert "till sommaren" in reader_page
     assert "Texten har ändrats" not in unread
     assert "<ins>" not in unread
 
 
-def test_nothing_changed_is_said_too(db_session, world, as_user):
-    meeting, version, page = frozen(db_session, world)
+def test_unchanged_new_version_is_reported_as_unchanged(db_session, world, as_user):
+    meeting, version, page = freeze_minutes(db_session, world)
     chair = as_user(world.chair)
     chair.get(page)
-    refused(db_session, version, world.chair)
+    send_back(db_session, version, world.chair)
     freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
 
@@ -276,18 +284,18 @@ def test_nothing_changed_is_said_too(db_session, world, as_user):
     assert "Inget har ändrats sedan du läste version 1" in chair.get(PAGE).text
 
 
-def test_the_office_sees_who_got_no_letter(db_session, world, as_user):
+def test_office_sees_which_signer_has_no_email(db_session, world, as_user):
     world.chair.person.email = ""
-    _meeting, _version, page = frozen(db_session, world)
+    _meeting, _version, page = freeze_minutes(db_session, world)
 
     assert "Har ingen e-postadress" in as_user(world.administrator).get(page).text
     assert "Har ingen e-postadress" not in as_user(world.board_users[2]).get(page).text
 
 
-def test_rule_k7_what_is_late_is_said_on_the_page_and_to_the_office(
+def test_rule_k7_overdue_attestation_is_flagged_on_the_page_and_to_the_office(
     db_session, world, as_user, clock
 ):
-    meeting, version, page = frozen(db_session, world)
+    meeting, version, page = freeze_minutes(db_session, world)
     cycle.sign(db_session, meeting, version, world.director)
     db_session.commit()
     late = "Justeringen av protokollet från den 18 november 2016 är försenad"
@@ -302,9 +310,9 @@ def test_rule_k7_what_is_late_is_said_on_the_page_and_to_the_office(
     assert late not in as_user(world.chair).get("/oversikt").text
 
 
-def test_attested_minutes_keep_the_round_for_those_who_were_in_it(db_session, world, as_user):
-    meeting, version = cycle.frozen(db_session, world)
-    said(db_session, world, version)
+def test_review_stays_readable_for_signers_after_attestation(db_session, world, as_user):
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
+    add_comment(db_session, world, version)
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
     db_session.commit()
@@ -320,26 +328,30 @@ def test_attested_minutes_keep_the_round_for_those_who_were_in_it(db_session, wo
 def test_the_statements_of_the_page_do_not_grow_with_the_paragraphs(
     db_session, world, as_user, counting
 ):
-    _meeting, version, page = frozen(db_session, world)
+    _meeting, version, page = freeze_minutes(db_session, world)
     for place in queries.map_paragraph_ids(db_session, version.meeting_id).values():
-        said(db_session, world, version, place=place)
+        add_comment(db_session, world, version, paragraph_id=place)
     db_session.commit()
     browser = as_user(world.administrator)
     browser.get(page)
 
-    with counting() as seen:
+    with counting() as statements:
         browser.get(page)
 
-    assert len(seen) <= 16, "\n".join(seen)
+    assert len(statements) <= 16, "\n".join(statements)
 
 
 def test_a_paragraph_attested_at_once_has_a_round_of_its_own(db_session, world, as_user):
-    meeting = cycle.drafted(db_session, world)
+    meeting = cycle.create_closed_meeting(db_session, world)
     office = cycle.office(world)
-    one = next(p for p in cycle.facts(db_session, meeting).paragraphs if "Förlängning" in p.heading)
-    freezing.declare_immediate(db_session, actor=office, meeting=meeting, paragraph_id=one.id)
+    paragraph = next(
+        p
+        for p in cycle.load_minutes_facts(db_session, meeting).paragraphs
+        if "Förlängning" in p.heading
+    )
+    freezing.declare_immediate(db_session, actor=office, meeting=meeting, paragraph_id=paragraph.id)
     version = freezing.freeze_immediate(
-        db_session, actor=office, meeting=meeting, paragraph_id=one.id
+        db_session, actor=office, meeting=meeting, paragraph_id=paragraph.id
     )
     db_session.commit()
     chair, page = as_user(world.chair), f"{PAGE}/{version.id}"
@@ -352,48 +364,44 @@ def test_a_paragraph_attested_at_once_has_a_round_of_its_own(db_session, world, 
     assert "Förstudie om psykisk hälsa" not in text
     chair.post(f"{page}/kommentera", data={"place": "5", "text": "Fel insats."})
     assert "Fel insats." in as_user(world.director).get(page).text
-    sent = chair.post(f"{page}/skicka-tillbaka", data={"reason": "Fel insats."})
-    assert sent.status_code == 303
+    response = chair.post(f"{page}/skicka-tillbaka", data={"reason": "Fel insats."})
+    assert response.status_code == 303
     assert "Bo Almqvist har skickat tillbaka" in as_user(world.director).get(page).text
-    assert version.is_signer(acting(world.chair).person_id)
+    assert version.is_signer(build_actor(world.chair).person_id)
 
 
-def test_the_office_has_a_task_until_what_signers_wrote_has_been_seen_to(
-    db_session, world, as_user
-):
-    _meeting, version, page = frozen(db_session, world)
+def test_office_has_a_task_until_the_comments_are_resolved(db_session, world, as_user):
+    _meeting, version, page = freeze_minutes(db_session, world)
     signer, office = as_user(world.chair), as_user(world.director)
-    kept = said(db_session, world, version)
+    comment = add_comment(db_session, world, version)
     db_session.commit()
 
-    told = "Läs en kommentar till protokollet från den 18 november 2016"
+    task_text = "Läs en kommentar till protokollet från den 18 november 2016"
     overview = office.get("/oversikt")
-    assert told in overview.words
+    assert task_text in overview.words
     assert page in overview.text
-    assert told not in signer.get("/oversikt").words
-    office.post(f"{PAGE}/kommentar/{kept.id}/atgardad")
-    assert told not in office.get("/oversikt").words
+    assert task_text not in signer.get("/oversikt").words
+    office.post(f"{PAGE}/kommentar/{comment.id}/atgardad")
+    assert task_text not in office.get("/oversikt").words
 
 
-def test_who_reads_where_it_is_signed_has_read_and_is_told_there_what_has_changed(
-    db_session, world, as_user
-):
-    meeting, version, _ = frozen(db_session, world)
+def test_signing_page_counts_as_reading_and_shows_later_changes(db_session, world, as_user):
+    meeting, version, _ = freeze_minutes(db_session, world)
     chair, signing = as_user(world.chair), "/sammantraden/2016-11-18/justering"
     assert "Du läste version" not in chair.get(signing).words
     assert queries.has_read(db_session, version_id=version.id, person_id=world.chair.person_id)
-    refused(db_session, version, world.chair)
-    change(db_session, world, meeting, "Tre insatser förlängs till sommaren.")
+    send_back(db_session, version, world.chair)
+    change_background(db_session, world, meeting, "Tre insatser förlängs till sommaren.")
     freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
 
-    told = chair.get(signing).words.partition("Du läste version 1, och § ")[2]
+    change_notice = chair.get(signing).words.partition("Du läste version 1, och § ")[2]
 
-    assert "har ändrats sedan dess. Jämför lydelserna" in told
+    assert "har ändrats sedan dess. Jämför lydelserna" in change_notice
 
 
 def test_a_reminder_goes_to_the_corrected_address(db_session, world, as_user, outbox):
-    _meeting, _version, page = frozen(db_session, world)
+    _meeting, _version, page = freeze_minutes(db_session, world)
     world.chair.person.email = "rattad@example.org"
     db_session.commit()
     office, before = as_user(world.director), len(outbox())

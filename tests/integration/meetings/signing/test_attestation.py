@@ -25,17 +25,17 @@ from app.meetings.minutes.services import freezing, writing
 from app.meetings.signing import services as signing
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
-from tests.support.second_factor import enrol, strong
+from tests.support.second_factor import build_signing_credentials, enrol
 
 PDF = b"%PDF-1.4\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
 
 
-def self_actor(user):
+def build_actor(user):
     return Actor(user.id, user.person_id, user.person.name)
 
 
-def on_paper(session, meeting, version, user, **values):
-    [made] = signing.register_paper(
+def sign_on_paper(session, meeting, version, user, **values):
+    [attestation] = signing.register_paper(
         session,
         **{
             "actor": None,
@@ -48,34 +48,36 @@ def on_paper(session, meeting, version, user, **values):
             **values,
         },
     )
-    return made
+    return attestation
 
 
 def test_rule_att_one_signature_is_not_enough(db_session, world):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
 
     cycle.sign(db_session, meeting, version, world.chair)
 
-    kept = queries.find_current_version(db_session, meeting.id)
-    assert [one.method for one in kept.attestations] == [AttestationMethod.IN_TOOL]
-    assert kept.attestations[0].sha256 == version.sha256
+    stored_version = queries.find_current_version(db_session, meeting.id)
+    assert [attestation.method for attestation in stored_version.attestations] == [
+        AttestationMethod.IN_TOOL
+    ]
+    assert stored_version.attestations[0].sha256 == version.sha256
     assert meeting.state is MeetingState.FROZEN
 
 
 def test_rule_att_the_minutes_are_attested_when_everybody_has_signed_the_same_bytes(
     db_session, world
 ):
-    meeting, version = cycle.attested(db_session, world)
+    meeting, version = cycle.create_attested_minutes(db_session, world)
 
-    kept = queries.find_current_version(db_session, meeting.id)
-    assert {one.sha256 for one in kept.attestations} == {version.sha256}
+    stored_version = queries.find_current_version(db_session, meeting.id)
+    assert {attestation.sha256 for attestation in stored_version.attestations} == {version.sha256}
     assert meeting.state in {MeetingState.ATTESTED, MeetingState.POSTED}
     changes = [change.event for change in audit_log.list_state_changes(db_session, meeting)]
     assert changes.count("attest") == 1
 
 
 def test_every_decision_goes_back_to_its_case_once_when_the_minutes_are_attested(db_session, world):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     content = select(Record.content).order_by(Record.id)
     before = list(db_session.scalars(content))
     assert not any(text.startswith("Beslut") for text in before)
@@ -89,10 +91,10 @@ def test_every_decision_goes_back_to_its_case_once_when_the_minutes_are_attested
 
 
 def test_rule_att_nobody_signs_twice(db_session, world):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     cycle.sign(db_session, meeting, version, world.chair)
 
-    for again in (cycle.sign, on_paper):
+    for again in (cycle.sign, sign_on_paper):
         with pytest.raises(DomainError) as refused:
             again(db_session, meeting, version, world.chair)
         assert refused.value.code == "attest.twice"
@@ -100,20 +102,20 @@ def test_rule_att_nobody_signs_twice(db_session, world):
     assert db_session.scalar(select(func.count(Attestation.id))) == 1
 
 
-def test_rule_att_nobody_signs_who_is_not_to_sign(db_session, world):
-    meeting, version = cycle.frozen(db_session, world)
+def test_rule_att_non_signers_cannot_sign(db_session, world):
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
 
     for stranger in (world.vice_chair, world.administrator, world.auditor):
-        for way in (cycle.sign, on_paper):
+        for sign_with in (cycle.sign, sign_on_paper):
             with pytest.raises(DomainError) as refused:
-                way(db_session, meeting, version, stranger)
+                sign_with(db_session, meeting, version, stranger)
             assert refused.value.code == "attest.not_signer"
 
 
 def test_rule_att_other_bytes_than_the_frozen_ones_are_not_signed(db_session, world):
-    meeting, old = cycle.frozen(db_session, world)
+    meeting, old = cycle.create_frozen_minutes(db_session, world)
     services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
-    first = cycle.facts(db_session, meeting).paragraphs[0]
+    first = cycle.load_minutes_facts(db_session, meeting).paragraphs[0]
     writing.save_paragraph(
         db_session,
         actor=None,
@@ -125,7 +127,7 @@ def test_rule_att_other_bytes_than_the_frozen_ones_are_not_signed(db_session, wo
     new = freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
 
     with pytest.raises(DomainError) as refused:
-        on_paper(db_session, meeting, new, world.chair, sha256=old.sha256)
+        sign_on_paper(db_session, meeting, new, world.chair, sha256=old.sha256)
     with pytest.raises(DomainError) as voided:
         cycle.sign(db_session, meeting, old, world.chair)
 
@@ -141,16 +143,16 @@ def test_rule_att_other_bytes_than_the_frozen_ones_are_not_signed(db_session, wo
     ],
 )
 def test_rule_att_signing_asks_for_strong_login_again(db_session, world, wrong, code, field):
-    _, version = cycle.frozen(db_session, world)
-    shown = strong(db_session, world.chair, PASSWORD)
+    _, version = cycle.create_frozen_minutes(db_session, world)
+    credentials = build_signing_credentials(db_session, world.chair, PASSWORD)
 
     with pytest.raises(DomainError) as refused:
         signing.sign_in_tool(
             db_session,
-            actor=self_actor(world.chair),
+            actor=build_actor(world.chair),
             version_id=version.id,
             sha256=version.sha256,
-            **{**shown, **wrong},
+            **{**credentials, **wrong},
         )
 
     assert (refused.value.code, refused.value.field) == (code, field)
@@ -158,7 +160,7 @@ def test_rule_att_signing_asks_for_strong_login_again(db_session, world, wrong, 
 
 
 def test_rule_att_attested_minutes_are_not_signed_again(db_session, world):
-    meeting, version = cycle.attested(db_session, world, date(2016, 10, 18))
+    meeting, version = cycle.create_attested_minutes(db_session, world, date(2016, 10, 18))
     with pytest.raises(DomainError) as late:
         cycle.sign(db_session, meeting, version, world.chair)
 
@@ -168,10 +170,10 @@ def test_rule_att_attested_minutes_are_not_signed_again(db_session, world):
 def test_a_signature_on_paper_is_registered_with_its_day_its_scan_and_who_registered(
     db_session, world, clock
 ):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     clock.move(days=3)
 
-    made = on_paper(
+    attestation = sign_on_paper(
         db_session,
         meeting,
         version,
@@ -181,13 +183,16 @@ def test_a_signature_on_paper_is_registered_with_its_day_its_scan_and_who_regist
     )
     db_session.flush()
 
-    assert (made.method, made.attested_on) == (AttestationMethod.ON_PAPER, date(2016, 11, 22))
-    assert made.registered_by == "Maj Lindell"
-    scan = queries.find_current_version(db_session, meeting.id).attestations[0].scan_id
+    assert (attestation.method, attestation.attested_on) == (
+        AttestationMethod.ON_PAPER,
+        date(2016, 11, 22),
+    )
+    assert attestation.registered_by == "Maj Lindell"
+    scan_id = queries.find_current_version(db_session, meeting.id).attestations[0].scan_id
     from app.documents.files.queries import get_file_version
 
-    kept = get_file_version(db_session, scan)
-    assert files.read_content(kept) == PDF
+    scan_file = get_file_version(db_session, scan_id)
+    assert files.read_content(scan_file) == PDF
     assert audit_log.list_entries(db_session, meeting)[0].sentence == (
         "registrerade att Bo Almqvist har justerat protokollet på papper"
     )
@@ -203,11 +208,11 @@ def test_a_signature_on_paper_is_registered_with_its_day_its_scan_and_who_regist
 def test_rule_att_the_day_on_paper_is_not_before_the_freezing_nor_in_the_future(
     db_session, world, clock, day, code
 ):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     clock.move(days=3)
 
     with pytest.raises(DomainError) as refused:
-        on_paper(db_session, meeting, version, world.chair, attested_on=day)
+        sign_on_paper(db_session, meeting, version, world.chair, attested_on=day)
 
     assert (refused.value.code, refused.value.field) == (code, "attested_on")
 
@@ -220,22 +225,22 @@ def test_rule_att_the_day_on_paper_is_not_before_the_freezing_nor_in_the_future(
         ("sida.pdf", b"", "documents.empty"),
     ],
 )
-def test_a_scan_that_is_no_scan_is_refused(db_session, world, filename, content, code):
-    meeting, version = cycle.frozen(db_session, world)
+def test_invalid_scan_file_is_refused(db_session, world, filename, content, code):
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
 
     with pytest.raises(DomainError) as refused:
-        on_paper(db_session, meeting, version, world.chair, filename=filename, content=content)
+        sign_on_paper(db_session, meeting, version, world.chair, filename=filename, content=content)
 
     assert (refused.value.code, refused.value.field) == (code, "file")
 
 
-def test_the_facts_of_attested_minutes_are_given_to_others(db_session, world):
-    _, version = cycle.attested(db_session, world)
+def test_attested_version_summary_lists_paragraphs_date_and_signers(db_session, world):
+    _, version = cycle.create_attested_minutes(db_session, world)
 
-    found = services.build_attested_minutes(db_session, version)
+    summary = services.build_attested_minutes(db_session, version)
 
-    assert (found.paragraphs, found.attested_on) == ("§§ 1–8", date(2016, 11, 21))
-    assert found.signers == (
+    assert (summary.paragraphs, summary.attested_on) == ("§§ 1–8", date(2016, 11, 21))
+    assert summary.signers == (
         "Bo Almqvist, ordförande",
         "Maj Lindell, sekreterare",
         "Kent Arvidsson, justerare",
@@ -246,9 +251,9 @@ def test_the_facts_of_attested_minutes_are_given_to_others(db_session, world):
 def test_rule_att_of_two_last_signers_at_once_one_finishes_and_both_have_signed(
     app, db_session, world
 ):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     cycle.sign(db_session, meeting, version, world.director)
-    last = [self_actor(world.chair), self_actor(world.board_users[2])]
+    last = [build_actor(world.chair), build_actor(world.board_users[2])]
     for actor in last:
         enrol(db_session, actor.user_id)
     db_session.commit()
@@ -256,16 +261,16 @@ def test_rule_att_of_two_last_signers_at_once_one_finishes_and_both_have_signed(
     failed = []
 
     def sign(actor):
-        with app.app_context(), db.new_session() as own:
+        with app.app_context(), db.new_session() as thread_session:
             together.wait()
             try:
-                with db.committing(own):
+                with db.committing(thread_session):
                     signing.sign_in_tool(
-                        own,
+                        thread_session,
                         actor=actor,
                         version_id=version.id,
                         sha256=version.sha256,
-                        **strong(own, actor.user_id, PASSWORD),
+                        **build_signing_credentials(thread_session, actor.user_id, PASSWORD),
                     )
             except Exception as error:  # noqa: BLE001 -- told by the assertion below
                 failed.append(error)
@@ -289,7 +294,7 @@ def test_rule_att_of_two_last_signers_at_once_one_finishes_and_both_have_signed(
 # The tests below bypass the services to check the database constraints.
 
 
-def refused(session, statement):
+def is_refused(session, statement):
     """Return whether the database refuses the statement; the session stays usable."""
     try:
         with session.begin_nested():
@@ -299,7 +304,7 @@ def refused(session, statement):
     return False
 
 
-def signature(version, person_id, **values):
+def build_signature_insert(version, person_id, **values):
     return insert(Attestation).values(
         {
             "minutes_version_id": version.id,
@@ -320,25 +325,29 @@ def signature(version, person_id, **values):
 def test_rule_att_the_database_refuses_a_second_signature_strangers_and_other_bytes(
     db_session, world
 ):
-    _, version = cycle.frozen(db_session, world)
+    _, version = cycle.create_frozen_minutes(db_session, world)
     chair, stranger = world.chair.person_id, world.vice_chair.person_id
-    db_session.execute(signature(version, chair))
+    db_session.execute(build_signature_insert(version, chair))
 
-    assert refused(db_session, signature(version, chair))
-    assert refused(db_session, signature(version, stranger))
-    assert refused(db_session, signature(version, world.director.person_id, sha256="0" * 64))
-    assert refused(
-        db_session,
-        signature(version, world.director.person_id, method=AttestationMethod.ON_PAPER),
+    assert is_refused(db_session, build_signature_insert(version, chair))
+    assert is_refused(db_session, build_signature_insert(version, stranger))
+    assert is_refused(
+        db_session, build_signature_insert(version, world.director.person_id, sha256="0" * 64)
     )
-    assert not refused(db_session, signature(version, world.director.person_id))
+    assert is_refused(
+        db_session,
+        build_signature_insert(
+            version, world.director.person_id, method=AttestationMethod.ON_PAPER
+        ),
+    )
+    assert not is_refused(db_session, build_signature_insert(version, world.director.person_id))
 
 
 @pytest.mark.both_databases
 def test_rule_att_the_database_refuses_to_change_or_remove_signatures_and_versions(
     db_session, world
 ):
-    meeting, version = cycle.attested(db_session, world)
+    meeting, version = cycle.create_attested_minutes(db_session, world)
     services.make_extract(db_session, actor=None, meeting=meeting, numbers=[1])
     db_session.flush()
 
@@ -354,36 +363,36 @@ def test_rule_att_the_database_refuses_to_change_or_remove_signatures_and_versio
         delete(Extract),
         update(Extract).values(paragraphs="§ 2"),
     ):
-        assert refused(db_session, statement), str(statement)
+        assert is_refused(db_session, statement), str(statement)
     assert queries.find_current_version(db_session, meeting.id).sha256 == version.sha256
 
 
 @pytest.mark.both_databases
 def test_rule_num_the_database_refuses_to_change_reuse_or_remove_a_number(db_session, world):
-    meeting, _ = cycle.frozen(db_session, world)
-    other = cycle.drafted(db_session, world, date(2016, 12, 9))
+    meeting, _ = cycle.create_frozen_minutes(db_session, world)
+    other = cycle.create_closed_meeting(db_session, world, date(2016, 12, 9))
     db_session.flush()
-    taken = cycle.facts(db_session, meeting).paragraphs[0]
-    free = cycle.facts(db_session, other).paragraphs[0]
-    one = update(Paragraph).where(Paragraph.id == taken.id)
+    numbered = cycle.load_minutes_facts(db_session, meeting).paragraphs[0]
+    unnumbered = cycle.load_minutes_facts(db_session, other).paragraphs[0]
+    update_numbered = update(Paragraph).where(Paragraph.id == numbered.id)
 
-    assert refused(db_session, one.values(number=99))
-    assert refused(db_session, one.values(number=None, series=None))
-    assert refused(db_session, one.values(series="1:2017"))
-    assert refused(db_session, one.values(meeting_id=other.id))
-    assert refused(db_session, delete(Paragraph).where(Paragraph.id == taken.id))
-    series = cycle.facts(db_session, meeting).series
-    reuse = update(Paragraph).where(Paragraph.id == free.id)
-    assert refused(db_session, reuse.values(series=series, number=1))
-    assert refused(db_session, reuse.values(number=50))
-    assert not refused(db_session, one.values(heading="En annan rubrik"))
-    assert not refused(db_session, reuse.values(series=series, number=50))
+    assert is_refused(db_session, update_numbered.values(number=99))
+    assert is_refused(db_session, update_numbered.values(number=None, series=None))
+    assert is_refused(db_session, update_numbered.values(series="1:2017"))
+    assert is_refused(db_session, update_numbered.values(meeting_id=other.id))
+    assert is_refused(db_session, delete(Paragraph).where(Paragraph.id == numbered.id))
+    series = cycle.load_minutes_facts(db_session, meeting).series
+    reuse = update(Paragraph).where(Paragraph.id == unnumbered.id)
+    assert is_refused(db_session, reuse.values(series=series, number=1))
+    assert is_refused(db_session, reuse.values(number=50))
+    assert not is_refused(db_session, update_numbered.values(heading="En annan rubrik"))
+    assert not is_refused(db_session, reuse.values(series=series, number=50))
 
 
 @pytest.mark.both_databases
 def test_rule_unl_the_database_wants_a_reason_for_a_voided_version(db_session, world):
-    cycle.frozen(db_session, world)
+    cycle.create_frozen_minutes(db_session, world)
     db_session.flush()
 
-    assert refused(db_session, update(MinutesVersion).values(voided_at=kernel_clock.now()))
-    assert refused(db_session, update(MinutesVersion).values(void_reason="Skrivfel"))
+    assert is_refused(db_session, update(MinutesVersion).values(voided_at=kernel_clock.now()))
+    assert is_refused(db_session, update(MinutesVersion).values(void_reason="Skrivfel"))

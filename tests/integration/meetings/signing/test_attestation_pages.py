@@ -18,20 +18,20 @@ from app.meetings.minutes.services.session import open_meeting
 from app.meetings.signing.queries import find_attested_document
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
-from tests.support.second_factor import enrol, strong
+from tests.support.second_factor import build_signing_credentials, enrol
 
 DAY = "/sammantraden/2016-11-18"
 PDF = b"%PDF-1.4\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
 
 
-def version_of(session, meeting):
+def get_current_version(session, meeting):
     return queries.find_current_version(session, meeting.id)
 
 
 def test_the_office_reads_the_draft_freezes_it_and_is_led_to_the_attestation(
     db_session, world, as_user
 ):
-    meeting = cycle.drafted(db_session, world)
+    meeting = cycle.create_closed_meeting(db_session, world)
     office = as_user(world.director)
 
     draft = office.get(f"{DAY}/protokoll")
@@ -41,13 +41,13 @@ def test_the_office_reads_the_draft_freezes_it_and_is_led_to_the_attestation(
     assert "Det här är ett utkast." in draft.words
     assert "Lås protokollet och numrera §§ 1–8" in page.words
     assert (done.status_code, done.location) == (303, f"{DAY}/justering")
-    assert version_of(db_session, meeting).number == 1
+    assert get_current_version(db_session, meeting).number == 1
     assert office.get(f"{DAY}/las").location == f"{DAY}/justering"
 
 
 def test_the_checklist_leads_to_each_place_and_shows_no_button(db_session, world, as_user):
-    meeting = cycle.drafted(db_session, world)
-    fifth = cycle.facts(db_session, meeting).paragraphs[4]
+    meeting = cycle.create_closed_meeting(db_session, world)
+    fifth = cycle.load_minutes_facts(db_session, meeting).paragraphs[4]
     writing.save_paragraph(
         db_session,
         actor=None,
@@ -73,7 +73,7 @@ def test_the_checklist_leads_to_each_place_and_shows_no_button(db_session, world
 def test_the_checklist_of_an_open_meeting_leads_to_duties_and_attendance(
     db_session, world, as_user
 ):
-    meeting = cycle.summoned(db_session, world)
+    meeting = cycle.create_summoned_meeting(db_session, world)
     open_meeting(db_session, actor=None, meeting=meeting)
 
     page = as_user(world.director).get(f"{DAY}/las")
@@ -88,10 +88,10 @@ def test_the_checklist_of_an_open_meeting_leads_to_duties_and_attendance(
 def test_a_text_that_changed_after_it_was_read_is_not_frozen_by_the_button(
     db_session, world, as_user
 ):
-    meeting = cycle.drafted(db_session, world)
+    meeting = cycle.create_closed_meeting(db_session, world)
     office = as_user(world.director)
     form = office.get(f"{DAY}/las").form()
-    first = cycle.facts(db_session, meeting).paragraphs[0]
+    first = cycle.load_minutes_facts(db_session, meeting).paragraphs[0]
     writing.save_paragraph(
         db_session,
         actor=None,
@@ -112,26 +112,28 @@ def test_a_text_that_changed_after_it_was_read_is_not_frozen_by_the_button(
 def test_a_signer_finds_the_task_reads_and_signs_with_the_password(
     db_session, world, as_user, clock
 ):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     signer = as_user(world.board_users[2])
     actor = cycle.Actor(world.board_users[2].id, world.board_users[2].person_id, "Kent Arvidsson")
     with signer.application.test_request_context():
-        found = [t for answer in tasks(db_session, actor, date(2016, 11, 21)) for t in answer]
+        signer_tasks = [
+            t for task_list in tasks(db_session, actor, date(2016, 11, 21)) for t in task_list
+        ]
 
-    without = signer.get(f"{DAY}/justering")
+    page_without_totp = signer.get(f"{DAY}/justering")
     enrol(db_session, world.board_users[2])
     page = signer.get(f"{DAY}/justering")
-    form = page.form() | strong(db_session, world.board_users[2], PASSWORD)
+    form = page.form() | build_signing_credentials(db_session, world.board_users[2], PASSWORD)
     wrong = signer.post(f"{DAY}/justering", data={**form, "password": "fel lösenord helt"})
-    done = signer.post(f"{DAY}/justering", data=form)
+    response = signer.post(f"{DAY}/justering", data=form)
 
-    assert set(without.form(f"{DAY}/justering/forsta")) >= {"code", "sha256"}
-    assert "Förlängning av tre insatser" in without.words, (
+    assert set(page_without_totp.form(f"{DAY}/justering/forsta")) >= {"code", "sha256"}
+    assert "Förlängning av tre insatser" in page_without_totp.words, (
         "the minutes are read where they are signed"
     )
     assert "Det är inte en avancerad elektronisk underskrift av dig som person." in page.words
 
-    assert [(t.text, t.href, t.due, t.mine) for t in found] == [
+    assert [(t.text, t.href, t.due, t.mine) for t in signer_tasks] == [
         (
             "Justera protokollet från den 18 november 2016",
             f"{DAY}/justering",
@@ -142,20 +144,20 @@ def test_a_signer_finds_the_task_reads_and_signs_with_the_password(
     assert form["sha256"] == version.sha256
     assert wrong.status_code == 422
     assert "Lösenordet stämmer inte." in wrong.words
-    assert (done.status_code, done.location) == (303, f"{DAY}/protokoll")
-    assert "Du har justerat protokollet." in signer.get(done.location).words
+    assert (response.status_code, response.location) == (303, f"{DAY}/protokoll")
+    assert "Du har justerat protokollet." in signer.get(response.location).words
     after = signer.get(f"{DAY}/justering")
     assert "1 av 3 har justerat protokollet, §§ 1–8." in after.words
     assert "Justerat i Klubba 2016-11-21 kl. 14.00, med lösenord och engångskod" in after.words
-    assert len(version_of(db_session, meeting).attestations) == 1
+    assert len(get_current_version(db_session, meeting).attestations) == 1
 
 
-def links_of(page):
+def list_meeting_links(page):
     return {a.get("href") for a in page.tree.iter("a") if DAY in (a.get("href") or "")}
 
 
 def test_a_secretary_whose_seat_has_ended_since_still_comes_in_to_sign(db_session, world, as_user):
-    cycle.frozen(db_session, world)
+    cycle.create_frozen_minutes(db_session, world)
     for seat in db_session.scalars(select(Seat).where(Seat.person_id == world.director.person_id)):
         seat.valid_to = date(2016, 11, 20)
 
@@ -163,7 +165,7 @@ def test_a_secretary_whose_seat_has_ended_since_still_comes_in_to_sign(db_sessio
 
 
 def test_a_signer_whose_seat_has_ended_since_still_reads_and_signs(db_session, world, as_user):
-    cycle.frozen(db_session, world)
+    cycle.create_frozen_minutes(db_session, world)
     user = world.board_users[2]
     enrol(db_session, user)
     seat = db_session.scalars(select(Seat).where(Seat.person_id == user.person_id)).one()
@@ -171,10 +173,12 @@ def test_a_signer_whose_seat_has_ended_since_still_reads_and_signs(db_session, w
     db_session.flush()
     signer = as_user(user)
 
-    assert f"{DAY}/justering" in links_of(signer.get(DAY))
+    assert f"{DAY}/justering" in list_meeting_links(signer.get(DAY))
     page = signer.get(f"{DAY}/justering")
-    opened = {link: signer.get(link).status_code for link in links_of(page)}
-    done = signer.post(f"{DAY}/justering", data=page.form() | strong(db_session, user, PASSWORD))
+    opened = {link: signer.get(link).status_code for link in list_meeting_links(page)}
+    done = signer.post(
+        f"{DAY}/justering", data=page.form() | build_signing_credentials(db_session, user, PASSWORD)
+    )
 
     assert opened
     assert set(opened.values()) <= {200, 303}
@@ -184,30 +188,28 @@ def test_a_signer_whose_seat_has_ended_since_still_reads_and_signs(db_session, w
     assert other.get(f"{DAY}/justering").status_code == 200
 
 
-def test_rule_att_a_second_signature_by_the_same_person_is_a_sentence_on_the_page(
-    db_session, world, as_user
-):
-    meeting, _ = cycle.frozen(db_session, world)
+def test_rule_att_second_signature_by_the_same_person_shows_an_error(db_session, world, as_user):
+    meeting, _ = cycle.create_frozen_minutes(db_session, world)
     signer = as_user(world.chair)
-    shown = strong(db_session, world.chair, PASSWORD)
-    form = signer.get(f"{DAY}/justering").form() | shown
+    credentials = build_signing_credentials(db_session, world.chair, PASSWORD)
+    form = signer.get(f"{DAY}/justering").form() | credentials
     signer.post(f"{DAY}/justering", data=form)
 
-    form |= strong(db_session, world.chair, PASSWORD)
+    form |= build_signing_credentials(db_session, world.chair, PASSWORD)
     again = signer.post(f"{DAY}/justering", data=form)
 
     assert again.status_code == 422
     assert "har redan justerat protokollet" in again.words
-    assert len(version_of(db_session, meeting).attestations) == 1
+    assert len(get_current_version(db_session, meeting).attestations) == 1
 
 
 def test_rule_att_an_older_text_on_the_screen_is_not_signed(db_session, world, as_user):
-    meeting, _ = cycle.frozen(db_session, world)
+    meeting, _ = cycle.create_frozen_minutes(db_session, world)
     signer = as_user(world.chair)
-    shown = strong(db_session, world.chair, PASSWORD)
-    form = signer.get(f"{DAY}/justering").form() | shown
+    credentials = build_signing_credentials(db_session, world.chair, PASSWORD)
+    form = signer.get(f"{DAY}/justering").form() | credentials
     services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
-    first = cycle.facts(db_session, meeting).paragraphs[0]
+    first = cycle.load_minutes_facts(db_session, meeting).paragraphs[0]
     writing.save_paragraph(
         db_session,
         actor=None,
@@ -225,7 +227,7 @@ def test_rule_att_an_older_text_on_the_screen_is_not_signed(db_session, world, a
 
 
 def test_the_sha256_is_shown_in_groups(db_session, world, as_user):
-    _, version = cycle.frozen(db_session, world)
+    _, version = cycle.create_frozen_minutes(db_session, world)
     sha = version.sha256
 
     page = as_user(world.chair).get(f"{DAY}/justering")
@@ -234,7 +236,7 @@ def test_the_sha256_is_shown_in_groups(db_session, world, as_user):
 
 
 def test_rule_k7_the_page_says_when_the_time_is_out(db_session, world, as_user, clock):
-    cycle.frozen(db_session, world)
+    cycle.create_frozen_minutes(db_session, world)
 
     def words_on(day):
         clock.stop(f"{day}T14:00")
@@ -250,7 +252,7 @@ def test_rule_k7_the_page_says_when_the_time_is_out(db_session, world, as_user, 
 def test_the_office_registers_a_signature_on_paper_and_the_scan_can_be_read(
     db_session, world, as_user
 ):
-    cycle.frozen(db_session, world)
+    cycle.create_frozen_minutes(db_session, world)
     office = as_user(world.administrator)
     form = office.get(f"{DAY}/justering").form(f"{DAY}/justering/papper")
     form |= {
@@ -269,8 +271,8 @@ def test_the_office_registers_a_signature_on_paper_and_the_scan_can_be_read(
     assert nobody.status_code == 404
 
 
-def test_what_is_wrong_with_the_paper_is_said_beside_its_field(db_session, world, as_user):
-    cycle.frozen(db_session, world)
+def test_invalid_paper_signature_shows_a_field_error(db_session, world, as_user):
+    cycle.create_frozen_minutes(db_session, world)
     office = as_user(world.administrator)
     form = office.get(f"{DAY}/justering").form(f"{DAY}/justering/papper")
     form |= {
@@ -293,7 +295,7 @@ def test_what_is_wrong_with_the_paper_is_said_beside_its_field(db_session, world
 
 
 def test_rule_unl_the_office_unlocks_with_a_reason_that_is_kept(db_session, world, as_user):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     cycle.sign(db_session, meeting, version, world.chair)
     office = as_user(world.director)
 
@@ -310,7 +312,7 @@ def test_rule_unl_the_office_unlocks_with_a_reason_that_is_kept(db_session, worl
 
 
 def test_rule_unl_attested_minutes_show_no_way_to_unlock_or_sign(db_session, world, as_user):
-    cycle.attested(db_session, world)
+    cycle.create_attested_minutes(db_session, world)
     office = as_user(world.director)
 
     page = office.get(f"{DAY}/justering")
@@ -323,7 +325,7 @@ def test_rule_unl_attested_minutes_show_no_way_to_unlock_or_sign(db_session, wor
 
 
 def test_the_word_document_is_given_byte_by_byte_as_it_was_frozen(db_session, world, as_user):
-    _, version = cycle.frozen(db_session, world)
+    _, version = cycle.create_frozen_minutes(db_session, world)
 
     answer = as_user(world.chair).get(f"{DAY}/protokoll.docx")
 
@@ -332,7 +334,7 @@ def test_the_word_document_is_given_byte_by_byte_as_it_was_frozen(db_session, wo
 
 
 def test_the_word_document_of_attested_minutes_has_the_signatures(db_session, world, as_user):
-    _, version = cycle.attested(db_session, world)
+    _, version = cycle.create_attested_minutes(db_session, world)
     signed = find_attested_document(db_session, version.id)
 
     answer = as_user(world.chair).get(f"{DAY}/protokoll.docx")
@@ -342,7 +344,7 @@ def test_the_word_document_of_attested_minutes_has_the_signatures(db_session, wo
 
 
 def test_the_page_shows_the_frozen_text_whatever_is_written_afterwards(db_session, world, as_user):
-    meeting, _ = cycle.attested(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
     world.chair.person.family_name = "Nynamn"
     db_session.flush()
 
@@ -356,7 +358,7 @@ def test_the_page_shows_the_frozen_text_whatever_is_written_afterwards(db_sessio
 def test_the_meetings_page_says_what_waits_and_links_to_the_minutes(
     db_session, world, as_user, clock
 ):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     cycle.sign(db_session, meeting, version, world.chair)
 
     office = as_user(world.director).get(DAY)
@@ -373,20 +375,20 @@ def test_the_meetings_page_says_what_waits_and_links_to_the_minutes(
 
 
 @pytest.mark.parametrize(
-    ("path", "most"), [("/protokoll", 11), ("/justering", 19), ("/las", 28), ("", 13)]
+    ("path", "budget"), [("/protokoll", 11), ("/justering", 19), ("/las", 28), ("", 13)]
 )
-def test_the_pages_ask_a_known_number_of_statements(
-    db_session, world, as_user, counting, path, most
+def test_pages_stay_within_their_statement_budgets(
+    db_session, world, as_user, counting, path, budget
 ):
     if path == "/las":
-        cycle.drafted(db_session, world)
+        cycle.create_closed_meeting(db_session, world)
     else:
-        cycle.frozen(db_session, world)
+        cycle.create_frozen_minutes(db_session, world)
     office = as_user(world.director)
     office.get(DAY + path)
 
-    with counting() as seen:
+    with counting() as statements:
         page = office.get(DAY + path)
 
     assert page.status_code == 200
-    assert len(seen) <= most, "\n".join(seen)
+    assert len(statements) <= budget, "\n".join(statements)

@@ -19,14 +19,14 @@ from app.meetings.signing.queries import find_attested_document
 from tests.factories import cycle
 
 
-def words(file_version):
+def read_document_text(file_version):
     document = Document(BytesIO(files.read_content(file_version)))
     cells = [cell.text for table in document.tables for row in table.rows for cell in row.cells]
     return "\n".join([*cells, *(paragraph.text for paragraph in document.paragraphs)])
 
 
 def test_rule_att_nothing_is_made_before_the_last_one_has_signed(db_session, world):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
 
     for user in cycle.signers(world)[:2]:
         cycle.sign(db_session, meeting, version, user)
@@ -35,36 +35,36 @@ def test_rule_att_nothing_is_made_before_the_last_one_has_signed(db_session, wor
 
 
 def test_rule_att_the_document_tells_who_signed_when_how_and_which_bytes(db_session, world):
-    _, version = cycle.attested(db_session, world)
+    _, version = cycle.create_attested_minutes(db_session, world)
 
-    made = find_attested_document(db_session, version.id)
+    signed_file = find_attested_document(db_session, version.id)
 
-    assert made.filename == "protokoll-2016-11-18-justerat.docx"
-    assert made.sha256 != version.sha256
-    text = words(made)
+    assert signed_file.filename == "protokoll-2016-11-18-justerat.docx"
+    assert signed_file.sha256 != version.sha256
+    text = read_document_text(signed_file)
     sha = " ".join(version.sha256[at : at + 8] for at in range(0, 64, 8))
     assert text.count("Justerat i Klubba 2016-11-21 kl. 14.00") == 3
     assert text.count(f"SHA-256 {sha}") == 1
-    assert "Kontrollsumma" not in words(version.file_version)
-    assert "SHA-256" not in words(version.file_version)
+    assert "Kontrollsumma" not in read_document_text(version.file_version)
+    assert "SHA-256" not in read_document_text(version.file_version)
 
 
-def test_the_sealed_pdf_of_the_document_is_asked_for_once(db_session, world):
-    _, version = cycle.attested(db_session, world)
-    made = find_attested_document(db_session, version.id)
-    told = minutes_services.build_attested_minutes(db_session, version)
+def test_sealed_pdf_is_requested_once(db_session, world):
+    _, version = cycle.create_attested_minutes(db_session, world)
+    signed_file = find_attested_document(db_session, version.id)
+    summary = minutes_services.build_attested_minutes(db_session, version)
 
-    services.make_attested_document(db_session, None, told)
+    services.make_attested_document(db_session, None, summary)
 
-    asked = sealing.find_export(db_session, made.id, sealed=True)
-    assert asked.file_version_id is None
+    export = sealing.find_export(db_session, signed_file.id, sealed=True)
+    assert export.file_version_id is None
     assert db_session.scalar(select(func.count(AttestedDocument.id))) == 1
 
 
 def test_rule_att_the_database_takes_no_document_of_a_version_that_not_all_have_signed(
     db_session, world
 ):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     cycle.sign(db_session, meeting, version, world.chair)
     row = {"minutes_version_id": version.id, "file_version_id": version.file_version_id}
 
@@ -78,17 +78,17 @@ def test_rule_att_the_database_takes_no_document_of_a_version_that_not_all_have_
 def test_the_register_hands_out_the_minutes_with_the_signatures_in(
     client, sign_in, db_session, world
 ):
-    meeting, version = cycle.attested(db_session, world)
-    made = find_attested_document(db_session, version.id)
+    meeting, version = cycle.create_attested_minutes(db_session, world)
+    attested_file = find_attested_document(db_session, version.id)
     sign_in(client, world.director)
 
     case = client.get(f"/diarium/{meeting.case_id}")
     links = [link.get("href") for link in case.tree.iter("a") if "/fil/" in link.get("href", "")]
     link = next(link for link in links if link.endswith("/med-underskrifter"))
 
-    assert client.get(link).data == files.read_content(made)
+    assert client.get(link).data == files.read_content(attested_file)
     signed = client.get(link.removesuffix("/med-underskrifter")).data
     assert signed == files.read_content(version.file_version)
-    assert f"{made.filename} (med underskrifterna)" in case.words
+    assert f"{attested_file.filename} (med underskrifterna)" in case.words
     unsigned = next(link for link in links if f"/fil/{version.file_version_id}" not in link)
     assert client.get(f"{unsigned}/med-underskrifter").status_code == 404

@@ -19,7 +19,7 @@ from app.meetings.signing.queries import find_attested_document
 from tests.factories import cycle, immediately
 
 
-def refused(session, statement):
+def is_refused(session, statement):
     """Return whether the database refuses the statement; the session stays usable."""
     try:
         with session.begin_nested():
@@ -29,7 +29,7 @@ def refused(session, statement):
     return False
 
 
-def signature(version, person_id, **values):
+def build_signature_insert(version, person_id, **values):
     return insert(Attestation).values(
         {
             "minutes_version_id": version.id,
@@ -45,54 +45,56 @@ def signature(version, person_id, **values):
     )
 
 
-def joins(version, person_id):
+def build_signer_insert(version, person_id):
     row = {"minutes_version_id": version.id, "person_id": person_id}
     return insert(Signer).values({**row, "role": SignerRole.ATTESTER, "name": "Någon"})
 
 
-def test_rule_unl_what_has_been_unlocked_is_not_signed(db_session, world):
-    meeting, version = cycle.frozen(db_session, world)
+def test_rule_unl_unlocked_version_cannot_be_signed(db_session, world):
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     minutes_services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
     db_session.flush()
 
-    assert refused(db_session, signature(version, world.chair.person_id))
+    assert is_refused(db_session, build_signature_insert(version, world.chair.person_id))
 
 
 def test_rule_att_nobody_joins_the_signers_when_somebody_has_signed(db_session, world):
-    _, version = cycle.frozen(db_session, world)
+    _, version = cycle.create_frozen_minutes(db_session, world)
     late, later = world.vice_chair.person_id, world.board_users[3].person_id
 
-    assert not refused(db_session, joins(version, late))
-    db_session.execute(signature(version, world.chair.person_id))
-    assert refused(db_session, joins(version, later))
+    assert not is_refused(db_session, build_signer_insert(version, late))
+    db_session.execute(build_signature_insert(version, world.chair.person_id))
+    assert is_refused(db_session, build_signer_insert(version, later))
 
 
 def test_rule_att_nobody_signs_a_paragraph_by_itself_that_they_were_recused_from(db_session, world):
-    meeting = cycle.drafted(db_session, world)
-    one = immediately.the_paragraph(db_session, meeting)
+    meeting = cycle.create_closed_meeting(db_session, world)
+    paragraph = immediately.get_case_paragraph(db_session, meeting)
     recused = world.vice_chair
     row = next(
-        p for p in cycle.facts(db_session, meeting).attendees if p.person_id == recused.person_id
+        p
+        for p in cycle.load_minutes_facts(db_session, meeting).attendees
+        if p.person_id == recused.person_id
     )
     changes.recuse(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,
         attendance_id=row.id,
-        from_paragraph_id=one.id,
-        to_paragraph_id=one.id,
+        from_paragraph_id=paragraph.id,
+        to_paragraph_id=paragraph.id,
         ground_kind=RecusalGround.PARTY,
     )
     freezing.declare_immediate(
-        db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=one.id
+        db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id
     )
     version = freezing.freeze_immediate(
-        db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=one.id
+        db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id
     )
     db_session.flush()
 
-    assert refused(db_session, joins(version, recused.person_id))
-    assert not refused(db_session, joins(version, world.board_users[3].person_id))
+    assert is_refused(db_session, build_signer_insert(version, recused.person_id))
+    assert not is_refused(db_session, build_signer_insert(version, world.board_users[3].person_id))
 
 
 @pytest.mark.parametrize(
@@ -104,12 +106,14 @@ def test_rule_att_nobody_signs_a_paragraph_by_itself_that_they_were_recused_from
         {"sha256": "0" * 64},
     ],
 )
-def test_rule_att_a_signature_says_what_shows_it(db_session, world, values):
-    _, version = cycle.frozen(db_session, world)
-    assert refused(db_session, signature(version, world.chair.person_id, **values))
+def test_rule_att_signature_needs_evidence_assurance_and_the_right_digest(
+    db_session, world, values
+):
+    _, version = cycle.create_frozen_minutes(db_session, world)
+    assert is_refused(db_session, build_signature_insert(version, world.chair.person_id, **values))
 
 
-def request(version, **values):
+def build_request_insert(version, **values):
     now = kernel_clock.now()
     return insert(SigningRequest).values(
         {
@@ -131,23 +135,25 @@ def request(version, **values):
     )
 
 
-def test_of_each_person_and_of_all_one_request_is_open(db_session, world):
-    _, version = cycle.frozen(db_session, world)
+def test_only_one_open_request_per_person_and_one_for_all_signers(db_session, world):
+    _, version = cycle.create_frozen_minutes(db_session, world)
     chair = {"person_id": world.chair.person_id}
     for_all = {"method": AttestationMethod.UPLOADED}
-    db_session.execute(request(version, **chair, reference="a"))
-    db_session.execute(request(version, **for_all, reference="b"))
+    db_session.execute(build_request_insert(version, **chair, reference="a"))
+    db_session.execute(build_request_insert(version, **for_all, reference="b"))
 
-    assert refused(db_session, request(version, **chair, reference="c"))
-    assert refused(db_session, request(version, **for_all, reference="d"))
+    assert is_refused(db_session, build_request_insert(version, **chair, reference="c"))
+    assert is_refused(db_session, build_request_insert(version, **for_all, reference="d"))
     closed = {"state": SigningState.CANCELLED, "finished_at": kernel_clock.now()}
-    assert not refused(db_session, request(version, **chair, **closed, reference="e"))
+    assert not is_refused(
+        db_session, build_request_insert(version, **chair, **closed, reference="e")
+    )
     director = {"person_id": world.director.person_id}
-    assert refused(db_session, request(version, **director, reference="a"))
+    assert is_refused(db_session, build_request_insert(version, **director, reference="a"))
 
 
 def test_a_request_that_contradicts_itself_is_refused(db_session, world):
-    _, version = cycle.frozen(db_session, world)
+    _, version = cycle.create_frozen_minutes(db_session, world)
     chair, now = {"person_id": world.chair.person_id}, kernel_clock.now()
 
     for wrong in (
@@ -161,15 +167,15 @@ def test_a_request_that_contradicts_itself_is_refused(db_session, world):
         {**chair, "state": SigningState.FAILED, "finished_at": now},
         {**chair, "failed_because": "Fel."},
     ):
-        assert refused(db_session, request(version, **wrong)), wrong
+        assert is_refused(db_session, build_request_insert(version, **wrong)), wrong
 
 
 def test_the_document_with_signatures_is_made_once_and_stays(db_session, world):
-    _, version = cycle.attested(db_session, world)
+    _, version = cycle.create_attested_minutes(db_session, world)
     db_session.flush()
-    made = find_attested_document(db_session, version.id)
-    row = {"minutes_version_id": version.id, "file_version_id": made.id}
+    signed_file = find_attested_document(db_session, version.id)
+    row = {"minutes_version_id": version.id, "file_version_id": signed_file.id}
 
-    assert refused(db_session, delete(AttestedDocument))
-    assert refused(db_session, update(AttestedDocument).values(minutes_version_id=version.id))
-    assert refused(db_session, insert(AttestedDocument).values(row))
+    assert is_refused(db_session, delete(AttestedDocument))
+    assert is_refused(db_session, update(AttestedDocument).values(minutes_version_id=version.id))
+    assert is_refused(db_session, insert(AttestedDocument).values(row))

@@ -19,7 +19,7 @@ from app.meetings.signing.domain import describe_signature
 from tests.factories import cycle
 from tests.factories.people import PASSWORD, actor_for
 from tests.support import tampering
-from tests.support.oidc_provider import bind, come_back, follow, press_eid
+from tests.support.oidc_provider import bind, complete_callback, post_and_follow, press_eid
 from tests.support.second_factor import code_for
 
 pytestmark = pytest.mark.oidc
@@ -29,7 +29,7 @@ PAGE = "/sammantraden/2016-11-18/justering"
 
 @pytest.fixture
 def version(db_session, world):
-    return cycle.frozen(db_session, world)[1]
+    return cycle.create_frozen_minutes(db_session, world)[1]
 
 
 @pytest.fixture
@@ -82,7 +82,7 @@ def test_the_chair_signs_and_the_evidence_holds_without_the_provider(
     assert (report.findings, provider.read_log()["requests"]) == ((), [])
 
 
-def test_changed_evidence_is_found(provider, chair, db_session):
+def test_tampered_evidence_is_detected(provider, chair, db_session):
     provider.visit(chair, PAGE, read_form(chair))
     attempt = db_session.scalars(select(OutsideAttempt)).one()
     sha256 = db_session.get_one(FileVersion, attempt.evidence_id).sha256
@@ -103,7 +103,7 @@ def test_changed_evidence_is_found(provider, chair, db_session):
     assert f"outside_attempt {attempt.id}" in places
 
 
-def test_a_broker_without_the_extension_stands_beside_password_and_code(
+def test_broker_without_the_sign_extension_is_offered_beside_password_and_code(
     provider, version, db_session, world, as_user
 ):
     bind(db_session, world.chair, "asa", "plain")
@@ -113,11 +113,11 @@ def test_a_broker_without_the_extension_stands_beside_password_and_code(
     assert {"password", "code"} <= page.form(PAGE).keys()
     provider.set_scene()
 
-    typed = press_eid(page, PAGE) | {"password": PASSWORD}
-    path = provider.authenticate(browser.post(PAGE, data=typed))
+    fields = press_eid(page, PAGE) | {"password": PASSWORD}
+    path = provider.authenticate(browser.post(PAGE, data=fields))
 
     assert browser.get(path).form().keys() == {"csrf_token", "sha256", "eid_reference"}
-    come_back(browser, path)
+    complete_callback(browser, path)
     assert [row.assurance for row in list_signatures(db_session)] == ["eid"]
     assert provider.read_log()["signRequest"] is None
 
@@ -149,7 +149,7 @@ def test_a_cancelled_signature_gives_its_reason_once_where_the_focus_is(provider
     assert (page.words.count("avbröts"), "Försök igen" in page.words) == (1, False)
 
 
-def test_minutes_that_are_locked_anew_meanwhile_are_not_signed(
+def test_minutes_refrozen_during_confirmation_are_not_signed(
     provider, chair, db_session, world, version, clock
 ):
     form = confirm_without_signing(provider, chair)
@@ -160,12 +160,12 @@ def test_minutes_that_are_locked_anew_meanwhile_are_not_signed(
     assert second.sha256 != version.sha256
 
     for sha256 in (version.sha256, second.sha256):
-        assert "har ändrats" in follow(chair, PAGE, form | {"sha256": sha256}).words
+        assert "har ändrats" in post_and_follow(chair, PAGE, form | {"sha256": sha256}).words
     assert list_signatures(db_session) == []
 
 
 @pytest.mark.both_databases
-def test_a_confirmation_is_one_persons_for_ten_minutes_once(
+def test_confirmation_is_personal_single_use_and_expires_in_ten_minutes(
     provider, chair, db_session, world, version, clock
 ):
     def refuse(user, reference, code):

@@ -27,7 +27,7 @@ PASSWORD = "fyra ord om renar"
 @pytest.fixture
 def chair_id(db_session, world):
     """Lock the minutes while the chair has no login."""
-    meeting = cycle.drafted(db_session, world)
+    meeting = cycle.create_closed_meeting(db_session, world)
     person_id = world.chair.person_id
     db_session.delete(db_session.get_one(User, world.chair.id))
     db_session.flush()
@@ -132,7 +132,7 @@ def test_an_old_link_leads_only_to_the_login(db_session, world, new_client, chai
     assert choose_password(new_client(), link).status_code == 410
 
 
-def test_a_link_ends_with_the_address_and_with_time_and_a_reminder_brings_a_new_one(
+def test_link_expires_with_time_or_email_change_and_a_reminder_renews_it(
     db_session, client, clock, chair_id, newest_link
 ):
     first = newest_link(chair_id)
@@ -145,9 +145,7 @@ def test_a_link_ends_with_the_address_and_with_time_and_a_reminder_brings_a_new_
     assert client.get(second).status_code == 410
 
 
-def test_a_signer_with_a_login_gets_the_address_of_the_page(
-    db_session, world, chair_id, newest_link
-):
+def test_signer_with_a_login_gets_the_plain_page_url(db_session, world, chair_id, newest_link):
     assert newest_link(world.director.person_id) == PAGE
     assert check_before_send(db_session, [chair_id], with_entry_links=True).locked_out == ()
     assert len(check_before_send(db_session, [chair_id]).locked_out) == 1

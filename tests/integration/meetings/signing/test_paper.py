@@ -21,12 +21,12 @@ PDF = b"%PDF-1.4\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
 DAY = "/sammantraden/2016-11-18"
 
 
-def on_paper(session, version, people, **values):
+def sign_on_paper(session, version, person_ids, **values):
     return services.register_paper(
         session,
         actor=None,
         version_id=version.id,
-        person_ids=people,
+        person_ids=person_ids,
         attested_on=kernel_clock.today(),
         filename="underskrifter.pdf",
         content=PDF,
@@ -36,24 +36,24 @@ def on_paper(session, version, people, **values):
 
 
 def test_rule_att_one_scan_holds_the_signatures_of_several(db_session, world):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     everybody = [user.person_id for user in cycle.signers(world)]
 
-    made = on_paper(db_session, version, everybody)
+    attestations = sign_on_paper(db_session, version, everybody)
 
-    assert {one.method for one in made} == {AttestationMethod.ON_PAPER}
-    assert len({one.scan_id for one in made}) == 1
+    assert {attestation.method for attestation in attestations} == {AttestationMethod.ON_PAPER}
+    assert len({attestation.scan_id for attestation in attestations}) == 1
     assert find_attested_document(db_session, version.id) is not None
     assert meeting.state.value == "attested"
 
 
-def test_rule_att_when_one_of_them_is_not_to_sign_nothing_is_registered(db_session, world):
-    meeting, version = cycle.frozen(db_session, world)
+def test_rule_att_nothing_is_registered_if_a_chosen_person_is_not_a_signer(db_session, world):
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     db_session.commit()
     with pytest.raises(DomainError) as nobody:
-        on_paper(db_session, version, [])
+        sign_on_paper(db_session, version, [])
     with pytest.raises(DomainError) as stranger, db_session.begin_nested():
-        on_paper(db_session, version, [world.chair.person_id, world.vice_chair.person_id])
+        sign_on_paper(db_session, version, [world.chair.person_id, world.vice_chair.person_id])
 
     assert (nobody.value.code, nobody.value.field) == ("signing.nobody_chosen", "person_ids")
     assert stranger.value.code == "attest.not_signer"
@@ -63,20 +63,22 @@ def test_rule_att_when_one_of_them_is_not_to_sign_nothing_is_registered(db_sessi
 def test_the_office_chooses_several_on_the_page_and_asks_for_a_pdf_to_print(
     db_session, world, as_user
 ):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     office = as_user(world.administrator)
     page = office.get(f"{DAY}/justering")
 
-    asked = office.post(f"{DAY}/justering/pdf", data=page.form(f"{DAY}/justering/pdf"))
+    pdf_response = office.post(f"{DAY}/justering/pdf", data=page.form(f"{DAY}/justering/pdf"))
     form = office.get(f"{DAY}/justering").form(f"{DAY}/justering/papper")
     people = [str(user.person_id) for user in cycle.signers(world)[:2]]
     form |= {"papper-person_ids": people, "papper-file": (BytesIO(PDF), "sidor.pdf")}
-    done = office.post(f"{DAY}/justering/papper", data=form, content_type="multipart/form-data")
+    paper_response = office.post(
+        f"{DAY}/justering/papper", data=form, content_type="multipart/form-data"
+    )
 
-    assert asked.location == f"{DAY}/justering#papper"
+    assert pdf_response.location == f"{DAY}/justering#papper"
     export = sealing.find_export(db_session, version.file_version_id, sealed=False)
     assert not export.sealed
-    assert done.status_code == 303
+    assert paper_response.status_code == 303
     after = office.get(f"{DAY}/justering")
     assert "2 underskrifter är registrerade." in after.words
     assert "2 av 3 har justerat" in after.words
@@ -86,10 +88,10 @@ def test_the_office_chooses_several_on_the_page_and_asks_for_a_pdf_to_print(
     assert len(minutes.find_current_version(db_session, meeting.id).attestations) == 2
 
 
-def test_the_last_signatures_on_paper_are_asked_about_once_and_a_wrong_scan_is_replaced(
+def test_last_paper_signatures_need_confirmation_and_a_wrong_scan_is_replaceable(
     db_session, world, as_user
 ):
-    meeting, _ = cycle.frozen(db_session, world)
+    meeting, _ = cycle.create_frozen_minutes(db_session, world)
     office = as_user(world.administrator)
     page = f"{DAY}/justering"
     people = [str(user.person_id) for user in cycle.signers(world)]
@@ -99,9 +101,9 @@ def test_the_last_signatures_on_paper_are_asked_about_once_and_a_wrong_scan_is_r
         form["papper-file"] = (BytesIO(PDF), "fel.pdf")
         return office.post(f"{page}/papper", data=form, content_type="multipart/form-data")
 
-    asked = send()
-    assert asked.status_code == 422
-    assert "protokollet blir slutligt när de registreras" in asked.words
+    unconfirmed = send()
+    assert unconfirmed.status_code == 422
+    assert "protokollet blir slutligt när de registreras" in unconfirmed.words
     assert minutes.find_current_version(db_session, meeting.id).attestations == []
     assert send(**{"papper-checked": "y"}).status_code == 303
     assert meeting.state.value == "attested"
@@ -110,29 +112,31 @@ def test_the_last_signatures_on_paper_are_asked_about_once_and_a_wrong_scan_is_r
     right = PDF + b"% den ratta sidan"
     form = office.get(f"{scan}/byt").form()
     form |= {"file": (BytesIO(right), "ratt.pdf"), "reason": "Fel fil valdes."}
-    done = office.post(f"{scan}/byt", data=form, content_type="multipart/form-data")
+    response = office.post(f"{scan}/byt", data=form, content_type="multipart/form-data")
 
-    assert done.status_code == 303
-    assert [office.get(f"{page}/underskrift/{one}").data for one in people] == [right] * 3
+    assert response.status_code == 303
+    assert [office.get(f"{page}/underskrift/{person_id}").data for person_id in people] == [
+        right
+    ] * 3
     assert office.get(f"{scan}?fil=1").data == PDF
     assert "fel.pdf" in office.get(f"{scan}/byt").words
     assert "Fel fil valdes." in office.get(f"{DAY}/handelser").words
     assert as_user(world.chair).get(f"{scan}/byt").status_code == 403
 
 
-def test_the_last_one_to_sign_in_the_tool_is_told_what_follows(db_session, world, as_user):
-    meeting, version = cycle.frozen(db_session, world)
+def test_last_signer_sees_that_the_signature_is_the_last(db_session, world, as_user):
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     *others, last = cycle.signers(world)
-    told = "Din underskrift är den sista."
+    notice = "Din underskrift är den sista."
 
-    assert told not in as_user(last).get(f"{DAY}/justering").words
+    assert notice not in as_user(last).get(f"{DAY}/justering").words
     for user in others:
         cycle.sign(db_session, meeting, version, user)
-    assert told in as_user(last).get(f"{DAY}/justering").words
+    assert notice in as_user(last).get(f"{DAY}/justering").words
 
 
-def test_only_a_scan_that_there_is_is_replaced_and_only_with_a_reason(db_session, world):
-    _, version = cycle.frozen(db_session, world)
+def test_replacing_a_scan_needs_a_reason_and_an_existing_scan(db_session, world):
+    _, version = cycle.create_frozen_minutes(db_session, world)
     scan = {"version_id": version.id, "filename": "ny.pdf", "content": PDF}
     scan |= {"actor": cycle.office(world), "person_id": world.chair.person_id}
 
@@ -146,8 +150,8 @@ def test_three_pages_lead_from_an_open_meeting_to_the_posted_notice(
     db_session, world, office, clock
 ):
     create_member_boards(db_session, world)
-    meeting = cycle.summoned(db_session, world)
-    cycle.begin(db_session, world, meeting)
+    meeting = cycle.create_summoned_meeting(db_session, world)
+    cycle.open_with_duties(db_session, world, meeting)
     cycle.read_every_decision(db_session, world, meeting)
 
     def press(page, action, **values):

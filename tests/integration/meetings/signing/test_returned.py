@@ -19,7 +19,7 @@ PAGE = "/sammantraden/2016-11-18/justering"
 NAMES = ("Bo Almqvist", "Maj Lindell", "Kent Arvidsson")
 
 
-def returned(*pages, mark="Transaktion 0922", width=595):
+def build_returned_pdf(*pages, mark="Transaktion 0922", width=595):
     """Build a PDF like a signing service's: one text per page, each with a stamp."""
     out = BytesIO()
     canvas = Canvas(out, pagesize=(width, 842), invariant=1)
@@ -34,14 +34,14 @@ def returned(*pages, mark="Transaktion 0922", width=595):
 @pytest.fixture
 def sent(db_session, world, as_user, printed):
     """Frozen minutes whose PDF has been fetched by the office."""
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     office = as_user(world.administrator)
     office.post(f"{PAGE}/pdf", data=office.get(PAGE).form(f"{PAGE}/pdf"))
     printed(version)
     return meeting, version, office
 
 
-def put_in(office, content, name="undertecknat.pdf"):
+def upload_signed_pdf(office, content, name="undertecknat.pdf"):
     form = office.get(PAGE).form(f"{PAGE}/undertecknad")
     form["undertecknad-file"] = (BytesIO(content), name)
     return office.post(f"{PAGE}/undertecknad", data=form, content_type="multipart/form-data")
@@ -49,10 +49,10 @@ def put_in(office, content, name="undertecknat.pdf"):
 
 def test_rule_att_a_signed_pdf_is_compared_read_and_registered(sent, world, as_user):
     meeting, version, office = sent
-    content = returned("Protokoll", f"Undertecknat av {', '.join(NAMES)}")
+    content = build_returned_pdf("Protokoll", f"Undertecknat av {', '.join(NAMES)}")
 
-    done = put_in(office, content)
-    page = office.get(done.location)
+    uploaded = upload_signed_pdf(office, content)
+    page = office.get(uploaded.location)
 
     assert "Sidan 1 har samma text och utseende som i den fil som låstes." in page.words
     assert "På sidan 1 står också: ”Transaktion 0922”" in page.words
@@ -60,27 +60,29 @@ def test_rule_att_a_signed_pdf_is_compared_read_and_registered(sent, world, as_u
     assert version.attestations == []
 
     form = page.form()
-    unread = office.post(done.location, data=form)
+    unread = office.post(uploaded.location, data=form)
     assert unread.status_code == 422
     assert "Läs filen och kryssa i rutan." in unread.words
-    assert office.post(done.location, data=form | {"checked": "y"}).status_code == 303
-    assert {one.method for one in version.attestations} == {AttestationMethod.UPLOADED}
+    assert office.post(uploaded.location, data=form | {"checked": "y"}).status_code == 303
+    assert {attestation.method for attestation in version.attestations} == {
+        AttestationMethod.UPLOADED
+    }
     assert meeting.state.value == "attested"
     after = office.get(PAGE)
     assert (
         "Undertecknat hos en extern e-underskriftstjänst 2016-11-21, registrerat av" in after.words
     )
-    assert done.location in [link.get("href") for link in after.tree.iter("a")]
+    assert uploaded.location in [link.get("href") for link in after.tree.iter("a")]
     reader = as_user(world.chair)
-    assert "Registrera underskrifterna" not in reader.get(done.location).words
-    assert reader.get(f"{done.location}/fil.pdf").data == content
+    assert "Registrera underskrifterna" not in reader.get(uploaded.location).words
+    assert reader.get(f"{uploaded.location}/fil.pdf").data == content
 
 
 @pytest.mark.parametrize(
     ("content", "words"),
     [
-        (returned("Protokoll!", "Intyg"), "Sidan 1 är inte som i den fil som låstes."),
-        (returned("Protokoll", width=500), "Sidan 1 är inte som i den fil som låstes."),
+        (build_returned_pdf("Protokoll!", "Intyg"), "Sidan 1 är inte som i den fil som låstes."),
+        (build_returned_pdf("Protokoll", width=500), "Sidan 1 är inte som i den fil som låstes."),
         (b"%PDF-1.4\n%%EOF\n", "Filen är inte det protokoll som låstes."),
         (b"hej", ""),
     ],
@@ -88,7 +90,7 @@ def test_rule_att_a_signed_pdf_is_compared_read_and_registered(sent, world, as_u
 def test_a_file_that_is_not_the_frozen_one_is_refused_with_its_pages(sent, content, words):
     _, version, office = sent
 
-    answer = put_in(office, content)
+    answer = upload_signed_pdf(office, content)
 
     assert answer.status_code == 422
     assert words in answer.words
@@ -100,8 +102,8 @@ def test_a_picture_is_no_signed_pdf_and_without_a_pdf_nothing_can_be_compared(
 ):
     _, version, office = sent
     png = b"\x89PNG\r\n\x1a\n" + b"\x00" * 24
-    assert "Välj den PDF som ni fick tillbaka" in put_in(office, png, "bild.png").words
-    meeting = cycle.frozen(db_session, world, held_on=cycle.HELD.replace(day=11))[0]
+    assert "Välj den PDF som ni fick tillbaka" in upload_signed_pdf(office, png, "bild.png").words
+    meeting = cycle.create_frozen_minutes(db_session, world, held_on=cycle.HELD.replace(day=11))[0]
     form = {"undertecknad-file": (BytesIO(small_pdf()), "a.pdf")}
     early = office.post(
         f"/sammantraden/{meeting.held_on}/justering/undertecknad",
@@ -112,12 +114,12 @@ def test_a_picture_is_no_signed_pdf_and_without_a_pdf_nothing_can_be_compared(
     assert version.attestations == []
 
 
-def test_only_those_who_are_chosen_sign_and_another_version_has_no_such_file(
-    db_session, world, sent
-):
+def test_only_chosen_signers_are_registered_and_other_files_are_not_found(db_session, world, sent):
     _, version, office = sent
-    done = put_in(office, returned("Protokoll", "Undertecknat av Bo Almqvist"))
-    form = office.get(done.location).form() | {"checked": "y"}
+    uploaded = upload_signed_pdf(
+        office, build_returned_pdf("Protokoll", "Undertecknat av Bo Almqvist")
+    )
+    form = office.get(uploaded.location).form() | {"checked": "y"}
 
     assert form["person_ids"] == str(world.chair.person_id)
     with pytest.raises(DomainError, match=r"signing\.nobody_chosen"):
@@ -125,19 +127,21 @@ def test_only_those_who_are_chosen_sign_and_another_version_has_no_such_file(
             db_session,
             actor=cycle.office(world),
             version_id=version.id,
-            file_id=int(done.location.rpartition("/")[2]),
+            file_id=int(uploaded.location.rpartition("/")[2]),
             person_ids=[],
             attested_on=cycle.AFTERNOON.date(),
             sha256=version.sha256,
         )
-    assert office.post(done.location, data=form).status_code == 303
-    assert [one.person_id for one in version.attestations] == [world.chair.person_id]
+    assert office.post(uploaded.location, data=form).status_code == 303
+    assert [attestation.person_id for attestation in version.attestations] == [
+        world.chair.person_id
+    ]
     assert office.get(f"{PAGE}/undertecknad/{version.file_version_id}").status_code == 404
     current = minutes.find_current_version(db_session, version.meeting_id)
     assert current.waiting
 
 
-def test_what_covers_a_word_is_seen_although_the_text_is_there():
+def test_covered_word_is_detected_although_the_text_remains():
     covered = BytesIO()
     canvas = Canvas(covered, invariant=1)
     canvas.drawString(72, 720, "Protokoll")
@@ -150,9 +154,9 @@ def test_what_covers_a_word_is_seen_although_the_text_is_there():
     assert (page.gone, page.same) == ((), False)
 
 
-def test_a_file_with_fewer_pages_is_another():
+def test_pdf_with_fewer_pages_is_refused():
     with pytest.raises(UnreadablePdf):
-        compare_pdfs(returned("a", "b"), returned("a"))
+        compare_pdfs(build_returned_pdf("a", "b"), build_returned_pdf("a"))
 
 
 def test_a_file_whose_seals_cannot_be_read_has_none():

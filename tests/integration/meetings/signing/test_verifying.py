@@ -16,37 +16,39 @@ from app.meetings.signing.queries import find_attested_document
 from app.meetings.signing.routes import may_read_pdf
 from app.meetings.signing.services import outside, returned
 from tests.factories import asked, cycle
-from tests.integration.meetings.signing.test_upload import NAMES, ask, look
+from tests.integration.meetings.signing.test_upload import NAMES, request_signatures, run_worker
 from tests.support.tampering import change_a_byte
 
 
-def findings(session):
+def list_findings(session):
     return [
-        (f.place, f.sentence) for one in returned.verify_signed_files(session) for f in one.findings
+        (f.place, f.sentence)
+        for check in returned.verify_signed_files(session)
+        for f in check.findings
     ]
 
 
 def test_when_nothing_is_changed_nothing_is_found(db_session, world):
-    cycle.attested(db_session, world)
+    cycle.create_attested_minutes(db_session, world)
 
-    looked = [one.what for one in returned.verify_signed_files(db_session)]
+    checked = [check.what for check in returned.verify_signed_files(db_session)]
 
-    assert looked == [
+    assert checked == [
         "1 låsta filer som har justerats",
         "1 dokument med underskrifterna ifyllda",
         "0 filer som visar en underskrift",
     ]
-    assert findings(db_session) == []
+    assert list_findings(db_session) == []
 
 
-def test_a_changed_byte_in_what_was_signed_and_in_what_was_filled_in_is_named(db_session, world):
-    _, version = cycle.attested(db_session, world)
-    made = find_attested_document(db_session, version.id)
+def test_changed_byte_in_the_frozen_or_attested_file_is_reported(db_session, world):
+    _, version = cycle.create_attested_minutes(db_session, world)
+    attested_file = find_attested_document(db_session, version.id)
 
     change_a_byte(version.sha256)
-    change_a_byte(made.sha256)
+    change_a_byte(attested_file.sha256)
 
-    assert findings(db_session) == [
+    assert list_findings(db_session) == [
         (f"minutes_version {version.id}", "Filen protokoll-2016-11-18.docx är ändrad eller borta."),
         (
             "attested_document 1",
@@ -55,12 +57,12 @@ def test_a_changed_byte_in_what_was_signed_and_in_what_was_filled_in_is_named(db
     ]
 
 
-def test_a_frozen_row_that_names_another_file_is_named(db_session, world):
-    _, version = cycle.attested(db_session, world)
-    made = find_attested_document(db_session, version.id)
+def test_frozen_version_pointing_at_another_file_is_reported(db_session, world):
+    _, version = cycle.create_attested_minutes(db_session, world)
+    attested_file = find_attested_document(db_session, version.id)
     [row] = list_all_versions(db_session)
     db_session.expunge(row)
-    row.file_version = made
+    row.file_version = attested_file
 
     from app.meetings.signing.services.returned import _check_frozen_file
 
@@ -73,60 +75,67 @@ def test_a_frozen_row_that_names_another_file_is_named(db_session, world):
 
 
 @pytest.fixture
-def signed_there(db_session, world, remote):
+def remote_signature(db_session, world, remote):
     """The chair's signature over the digest, made by a service."""
-    _, version = cycle.frozen(db_session, world)
-    made = asked.of_person(db_session, version, world.chair)
-    form = outside.build_remote_form(db_session, made, return_to="https://klubba.example/x").form
+    _, version = cycle.create_frozen_minutes(db_session, world)
+    signing_request = asked.create_digest_request(db_session, version, world.chair)
+    form = outside.build_remote_form(
+        db_session, signing_request, return_to="https://klubba.example/x"
+    ).form
     answer = remote.answer(form, kernel_clock.now())
-    outside.handle_remote_response(db_session, reference=made.reference, response=answer)
-    return version, made
+    outside.handle_remote_response(db_session, reference=signing_request.reference, response=answer)
+    return version, signing_request
 
 
-def test_a_signature_over_other_bytes_and_a_changed_one_are_named(db_session, remote, signed_there):
+def test_signature_over_other_bytes_or_tampered_evidence_is_reported(
+    db_session, remote, remote_signature
+):
     from dataclasses import replace
 
     from app.meetings.signing.services.returned import _check_evidence
 
-    assert findings(db_session) == []
-    [one] = queries.list_evidence(db_session)
-    assert list(_check_evidence(replace(one, sha256="0" * 64))) == [
+    assert list_findings(db_session) == []
+    [evidence] = queries.list_evidence(db_session)
+    assert list(_check_evidence(replace(evidence, sha256="0" * 64))) == [
         "Underskriften gäller en annan fil än den låsta."
     ]
-    change_a_byte(one.file.sha256)
-    assert findings(db_session) == [
-        (f"attestation {one.attestation_id}", f"Filen {one.file.filename} är ändrad eller borta.")
+    change_a_byte(evidence.file.sha256)
+    assert list_findings(db_session) == [
+        (
+            f"attestation {evidence.attestation_id}",
+            f"Filen {evidence.file.filename} är ändrad eller borta.",
+        )
     ]
 
 
-def test_a_signed_pdf_that_does_not_begin_with_what_was_sent_is_named(
+def test_signed_pdf_not_starting_with_the_sent_file_is_reported(
     db_session, world, upload, printed, clock
 ):
     from app.meetings.signing.services.returned import _check_evidence
 
-    _, version = cycle.frozen(db_session, world)
-    made = ask(db_session, version)
+    _, version = cycle.create_frozen_minutes(db_session, world)
+    signing_request = request_signatures(db_session, version)
     sent = printed(version)
-    look(db_session, clock, made)
-    upload.sign(made.reference, *NAMES)
-    look(db_session, clock, made)
-    assert made.state is SigningState.DONE
-    assert findings(db_session) == []
-    [one, *_] = queries.list_evidence(db_session)
+    run_worker(db_session, clock, signing_request)
+    upload.sign(signing_request.reference, *NAMES)
+    run_worker(db_session, clock, signing_request)
+    assert signing_request.state is SigningState.DONE
+    assert list_findings(db_session) == []
+    [evidence, *_] = queries.list_evidence(db_session)
 
-    assert one.sent.id == sent.id
-    one.sent.__dict__["sha256"] = "0" * 64
-    assert list(_check_evidence(one)) == [
+    assert evidence.sent.id == sent.id
+    evidence.sent.__dict__["sha256"] = "0" * 64
+    assert list(_check_evidence(evidence)) == [
         "Den undertecknade filen är inte det protokoll som skickades till tjänsten."
     ]
 
 
-def test_who_may_see_the_signing_may_read_its_pdfs(db_session, world):
-    meeting, version = cycle.attested(db_session, world)
-    made = find_attested_document(db_session, version.id)
-    export = sealing.find_export(db_session, made.id, sealed=True)
-    assert files.get_file_version(db_session, export.source_id).id == made.id
-    assert file_services.read_content(made)[:2] == b"PK"
+def test_signing_pdfs_are_readable_by_users_who_may_see_the_signing(db_session, world):
+    meeting, version = cycle.create_attested_minutes(db_session, world)
+    attested_file = find_attested_document(db_session, version.id)
+    export = sealing.find_export(db_session, attested_file.id, sealed=True)
+    assert files.get_file_version(db_session, export.source_id).id == attested_file.id
+    assert file_services.read_content(attested_file)[:2] == b"PK"
 
     assert may_read_pdf(db_session, cycle.office(world), export)
     assert not may_read_pdf(db_session, None, export)

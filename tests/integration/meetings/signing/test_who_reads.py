@@ -25,10 +25,10 @@ ROUTES = ("/protokoll", "/protokoll.docx", "/justering", "/las")
         ("group", (403, 403, 403, 403), (403, 403, 403, 403)),
     ],
 )
-def test_rule_o5_a_draft_is_not_there_for_those_who_do_not_write_it(
+def test_rule_o5_draft_is_hidden_from_users_who_cannot_edit_it(
     db_session, world, as_user, who, draft, frozen
 ):
-    meeting = cycle.drafted(db_session, world)
+    meeting = cycle.create_closed_meeting(db_session, world)
     users = {
         "director": world.director,
         "chair": world.chair,
@@ -44,7 +44,7 @@ def test_rule_o5_a_draft_is_not_there_for_those_who_do_not_write_it(
 
 
 def test_rule_o5_the_public_is_asked_to_log_in(db_session, world, client):
-    cycle.attested(db_session, world)
+    cycle.create_attested_minutes(db_session, world)
 
     for path in (*ROUTES, "/utdrag", "/anslag"):
         answer = client.get(DAY + path)
@@ -53,13 +53,13 @@ def test_rule_o5_the_public_is_asked_to_log_in(db_session, world, client):
 
 
 def test_the_auditor_reads_attested_minutes(db_session, world, as_user):
-    cycle.attested(db_session, world)
+    cycle.create_attested_minutes(db_session, world)
 
     assert as_user(world.auditor).get(f"{DAY}/protokoll").status_code == 200
 
 
 def test_only_a_signer_signs_and_only_the_office_unlocks_and_registers(db_session, world, as_user):
-    meeting, version = cycle.frozen(db_session, world)
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     member, signer = as_user(world.board_users[3]), as_user(world.chair)
     attempt = {"sha256": version.sha256, "password": PASSWORD}
 

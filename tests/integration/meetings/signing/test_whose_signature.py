@@ -6,27 +6,25 @@ from app.meetings.minutes import services
 from app.meetings.minutes.services import changes, freezing
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
-from tests.support.second_factor import enrol, strong
+from tests.support.second_factor import build_signing_credentials, enrol
 
 DAY = "/sammantraden/2016-11-18"
 
 
-def test_rule_unl_a_signer_whose_page_is_older_than_the_unlocking_is_told_why(
-    db_session, world, as_user
-):
-    meeting, version = cycle.frozen(db_session, world)
+def test_rule_unl_signing_from_a_stale_page_shows_the_unlock_reason(db_session, world, as_user):
+    meeting, version = cycle.create_frozen_minutes(db_session, world)
     enrol(db_session, world.chair)
     signer, other = as_user(world.chair), as_user(world.board_users[3])
     page = signer.get(f"{DAY}/justering")
     services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Fel belopp i § 5")
-    data = page.form() | strong(db_session, world.chair, PASSWORD)
+    data = page.form() | build_signing_credentials(db_session, world.chair, PASSWORD)
 
-    sent = signer.post(f"{DAY}/justering", data=data)
+    response = signer.post(f"{DAY}/justering", data=data)
 
-    assert (sent.status_code, sent.location) == (303, f"{DAY}/granskning")
-    told = signer.get(sent.location).words
-    assert "Inget är sparat, eftersom protokollet har låsts upp." in told
-    assert "Skäl: Fel belopp i § 5" in told
+    assert (response.status_code, response.location) == (303, f"{DAY}/granskning")
+    page_text = signer.get(response.location).words
+    assert "Inget är sparat, eftersom protokollet har låsts upp." in page_text
+    assert "Skäl: Fel belopp i § 5" in page_text
     assert signer.get(f"{DAY}/justering").location == f"{DAY}/granskning"
     assert other.get(f"{DAY}/justering").status_code == 404
 
@@ -40,9 +38,9 @@ def test_rule_unl_a_signer_whose_page_is_older_than_the_unlocking_is_told_why(
 def test_rule_att_each_signer_is_shown_the_paragraphs_that_the_signature_is_for(
     db_session, world, as_user
 ):
-    meeting = cycle.drafted(db_session, world)
-    fifth = cycle.facts(db_session, meeting).paragraphs[4]
-    chair = next(p for p in cycle.facts(db_session, meeting).attendees if p.chairs)
+    meeting = cycle.create_closed_meeting(db_session, world)
+    fifth = cycle.load_minutes_facts(db_session, meeting).paragraphs[4]
+    chair = next(p for p in cycle.load_minutes_facts(db_session, meeting).attendees if p.chairs)
     changes.recuse(
         db_session,
         actor=None,

@@ -21,9 +21,9 @@ def browser_of(new_client, sign_in):
     """``browser_of(user)`` returns a new browser signed in as that user."""
 
     def make(user):
-        made = new_client()
-        sign_in(made, user)
-        return made
+        browser = new_client()
+        sign_in(browser, user)
+        return browser
 
     return make
 
@@ -32,9 +32,9 @@ def browser_of(new_client, sign_in):
 def refusal(db_session, director):
     """``refusal(service, document, …)`` returns the error code, without its prefix."""
 
-    def ask(service, found, **values):
-        with pytest.raises(DomainError) as told, db_session.begin_nested():
-            service(db_session, **{"actor": director, "document_id": found.id} | values)
-        return told.value.code.removeprefix("year_document.")
+    def get_error_code(service, document, **values):
+        with pytest.raises(DomainError) as exc_info, db_session.begin_nested():
+            service(db_session, **{"actor": director, "document_id": document.id} | values)
+        return exc_info.value.code.removeprefix("year_document.")
 
-    return ask
+    return get_error_code

@@ -34,40 +34,42 @@ from tests.integration.reporting.annual_report.conftest import REPORT
 @pytest.fixture
 def proposal(db_session, world):
     """A frozen årsredovisning on the agenda of a meeting of today."""
-    found = make.frozen(db_session, world)
-    make.place(db_session, world, found)
-    return found
+    document = make.create_frozen_report(db_session, world)
+    make.place_on_agenda(db_session, world, document)
+    return document
 
 
-def annexes(session, found):
-    (meeting,) = agenda_queries.list_meetings_about_case(session, found.case_id)
+def list_annex_file_ids(session, document):
+    (meeting,) = agenda_queries.list_meetings_about_case(session, document.case_id)
     item = agenda_queries.find_item_about_case(
-        session, meeting_id=meeting.id, case_id=found.case_id
+        session, meeting_id=meeting.id, case_id=document.case_id
     )
-    return [one.file_version_id for one in list_item_annexes(session, item)]
+    return [paper.file_version_id for paper in list_item_annexes(session, item)]
 
 
 def test_rule_dec_the_attested_minutes_adopt_it(office, db_session, world, director, clock, outbox):
-    found = make.frozen(db_session, world)
+    document = make.create_frozen_report(db_session, world)
     assert "inget kommande sammanträde" in office.get(f"{REPORT}/dagordning").words
     assert "Årsredovisning 2016: lägg på dagordningen" in office.get("/oversikt").words
     meeting = make_meetings.create_meeting(db_session, world)
     office.post(f"{REPORT}/dagordning", data=office.get(f"{REPORT}/dagordning").form())
     assert "på dagordningen den 24 februari 2017" in office.get(REPORT).words
-    assert annexes(db_session, found) == [found.frozen_id]
+    assert list_annex_file_ids(db_session, document) == [document.frozen_id]
     make_meetings.send_summons(db_session, world, meeting)
     clock.stop("2017-02-24T15:00")
     cycle.hold(db_session, world, meeting)
-    assert found.state is DocumentState.PROPOSED
+    assert document.state is DocumentState.PROPOSED
     cycle.freeze_and_sign.__wrapped__(db_session, world, meeting)
-    assert (found.state, found.adopted_on) == (DocumentState.ADOPTED, date(2017, 2, 24))
-    asked = [
-        one for one in outbox() if one.heading == "Underteckna inom en vecka: Årsredovisning 2016"
+    assert (document.state, document.adopted_on) == (DocumentState.ADOPTED, date(2017, 2, 24))
+    signing_emails = [
+        email
+        for email in outbox()
+        if email.heading == "Underteckna inom en vecka: Årsredovisning 2016"
     ]
-    assert len(asked) == 5
-    assert f"{REPORT}/skriv-under" in asked[0].body
-    make.decide(db_session, found, Verdict.REFER_BACK)
-    assert found.state is DocumentState.ADOPTED
+    assert len(signing_emails) == 5
+    assert f"{REPORT}/skriv-under" in signing_emails[0].body
+    make.decide(db_session, document, Verdict.REFER_BACK)
+    assert document.state is DocumentState.ADOPTED
     assert adopting.list_waiting_matters(db_session) == ()
 
 
@@ -91,7 +93,7 @@ def test_a_referral_back_reopens_it(office, browser_of, db_session, world, propo
 
 def test_a_tabled_one_waits_for_the_next_meeting(office, db_session, world, director, proposal):
     decide_at_meeting(db_session, world, office, proposal, ruling_verdict="table")
-    assert [one.heading for one in adopting.list_waiting_matters(db_session)] == [
+    assert [matter.heading for matter in adopting.list_waiting_matters(db_session)] == [
         "Årsredovisning 2016"
     ]
     later = make_meetings.create_meeting(db_session, world)
@@ -102,13 +104,18 @@ def test_a_tabled_one_waits_for_the_next_meeting(office, db_session, world, dire
     assert (proposal.state, proposal.meeting_on) == (DocumentState.PROPOSED, later.held_on)
 
 
-def test_it_follows_its_item_and_the_item_its_file(db_session, director, proposal, refusal):
-    at = {"actor": director, "document_id": proposal.id}
+def test_document_follows_agenda_item_and_item_gets_newest_file(
+    db_session, director, proposal, refusal
+):
+    kwargs = {"actor": director, "document_id": proposal.id}
     (meeting,) = agenda_queries.list_meetings_about_case(db_session, proposal.case_id)
-    adopting.reopen_document(db_session, **at)
-    adopting.freeze_document(db_session, **at)
-    adopting.place_on_agenda(db_session, **at, meeting_id=meeting.id)
-    assert (proposal.frozen.number, annexes(db_session, proposal)) == (2, [proposal.frozen_id])
+    adopting.reopen_document(db_session, **kwargs)
+    adopting.freeze_document(db_session, **kwargs)
+    adopting.place_on_agenda(db_session, **kwargs, meeting_id=meeting.id)
+    assert (proposal.frozen.number, list_annex_file_ids(db_session, proposal)) == (
+        2,
+        [proposal.frozen_id],
+    )
     planning.edit_meeting(
         db_session,
         actor=director,
@@ -137,7 +144,7 @@ def test_rule_dec_a_paragraph_that_was_signed_as_text_is_read_by_two_people(
     office, db_session, world, proposal, verdict, state
 ):
     (meeting,) = agenda_queries.list_meetings_about_case(db_session, proposal.case_id)
-    board.opened(db_session, world, meeting)
+    board.summon_and_open(db_session, world, meeting)
     clauses = ["fastställa årsredovisningen med ändring av not 2"]
     earlier_release.attest_as_text(db_session, world, meeting, proposal.case_id, clauses)
     assert "Ange vad styrelsen beslutade" in office.get(REPORT).words
@@ -156,7 +163,7 @@ def test_rule_dec_a_version_that_the_board_never_had_is_not_adopted_by_itself(
     held_on, ruling = kernel_clock.today(), decisions.build_ruling(db_session, proposal.case_id)
     clock.move(days=1)
     adopting.reopen_document(db_session, actor=director, document_id=proposal.id)
-    make.write(db_session, world, proposal, "events", "En faktura saknades.")
+    make.write_section(db_session, world, proposal, "events", "En faktura saknades.")
     adopting.freeze_document(db_session, actor=director, document_id=proposal.id)
     decisions.record_paragraph(db_session, proposal.case_id, ruling=ruling, day=held_on)
     assert (proposal.state, proposal.paragraph_label) == (DocumentState.PROPOSED, "§ 7")
@@ -169,21 +176,21 @@ def test_rule_f18_the_plans_paragraph_adopts_the_budget_that_it_printed(
     amounts = {BudgetItem(STATE): (100_000_000,) * 3}
     version = drafting.lock_budget_year(db_session, 2018).version_id
     drafting.save_draft(db_session, actor=director, row=row, version=version, amounts=amounts)
-    found = make.written(db_session, world, PaperKind.PLAN, 2018)
-    at = {"actor": director, "document_id": found.id}
-    adopting.freeze_document(db_session, **at)
+    document = make.create_written_document(db_session, world, PaperKind.PLAN, 2018)
+    kwargs = {"actor": director, "document_id": document.id}
+    adopting.freeze_document(db_session, **kwargs)
     assert row.held
-    adopting.reopen_document(db_session, **at)
+    adopting.reopen_document(db_session, **kwargs)
     assert not row.held
-    adopting.freeze_document(db_session, **at)
-    assert "Siffrorna har ändrats" not in office.get(found.path).words
-    make.place(db_session, world, found)
-    meeting = agenda_queries.get_meeting_on(db_session, found.meeting_on)
+    adopting.freeze_document(db_session, **kwargs)
+    assert "Siffrorna har ändrats" not in office.get(document.path).words
+    make.place_on_agenda(db_session, world, document)
+    meeting = agenda_queries.get_meeting_on(db_session, document.meeting_on)
     assert len(agenda_queries.list_budget_item_ids(db_session, meeting)) == 1  # rule F19
-    make.decide(db_session, found)
+    make.decide(db_session, document)
     assert budgets.find_plan(db_session, 2018).adopted
     assert calendar.find_duty_done(db_session, 2017, DutyKind.BUDGET) is not None
-    page = office.get(found.path).words
+    page = office.get(document.path).words
     assert "PDF för arkivet" in page
     assert "Skicka till medlemmarna" in page
 
@@ -191,44 +198,48 @@ def test_rule_f18_the_plans_paragraph_adopts_the_budget_that_it_printed(
 def test_a_delarsrapport_is_frozen_adopted_and_sent(
     office, db_session, world, director, outbox, clock, sign_in
 ):
-    make.book(db_session, world, 2016)
-    make.book(db_session, world, 2017, month=1, equity=300_000)
-    found = make.written(db_session, world, PaperKind.INTERIM, 2017)
+    make.import_books(db_session, world, 2016)
+    make.import_books(db_session, world, 2017, month=1, equity=300_000)
+    document = make.create_written_document(db_session, world, PaperKind.INTERIM, 2017)
     clock.stop("2017-04-10T12:00")
-    make.book(db_session, world, 2017, month=3, equity=300_000)
+    make.import_books(db_session, world, 2017, month=3, equity=300_000)
     sign_in(office, world.director)
-    assert "till och med den 31 januari 2017. Nyare" in office.get(found.path).words
-    assert office.post(f"{found.path}/period", data={"until": "2017-02-28"}).status_code == 404
-    office.post(f"{found.path}/period", data={"until": "2017-03-31"})
-    assert "jan–mar 2017" in office.get(f"{found.path}/text").words
-    office.post(f"{found.path}/period", data={"until": "2017-01-31"})
-    adopting.freeze_document(db_session, actor=director, document_id=found.id)
-    make.place(db_session, world, found)
-    make.decide(db_session, found)
-    assert found.final.data["underrubrik"] == "1 januari–31 januari 2017"
-    assert (found.final.data["underskrifter"], queries.list_awaited_signers(db_session, found)) == (
-        [],
-        [],
+    assert "till och med den 31 januari 2017. Nyare" in office.get(document.path).words
+    assert office.post(f"{document.path}/period", data={"until": "2017-02-28"}).status_code == 404
+    office.post(f"{document.path}/period", data={"until": "2017-03-31"})
+    assert "jan–mar 2017" in office.get(f"{document.path}/text").words
+    office.post(f"{document.path}/period", data={"until": "2017-01-31"})
+    adopting.freeze_document(db_session, actor=director, document_id=document.id)
+    make.place_on_agenda(db_session, world, document)
+    make.decide(db_session, document)
+    assert document.final.data["underrubrik"] == "1 januari–31 januari 2017"
+    assert (
+        document.final.data["underskrifter"],
+        queries.list_awaited_signers(db_session, document),
+    ) == ([], [])
+    recipients = [sending.Recipient("Revisorn", "revisor@example.org")]
+    sending.send_document(
+        db_session, actor=director, document_id=document.id, recipients=recipients
     )
-    to = [sending.Recipient("Revisorn", "revisor@example.org")]
-    sending.send_document(db_session, actor=director, document_id=found.id, recipients=to)
-    assert "Dokumentet är fastställt och skickat." in office.get(found.path).words
+    assert "Dokumentet är fastställt och skickat." in office.get(document.path).words
     assert outbox()[-1].attachments[0]["filename"] == "Delårsrapport 2017.docx"
 
 
-def test_a_file_that_is_exchanged_after_the_kallelse_says_so_and_the_board_is_told(
+def test_file_replaced_after_summons_is_labelled_and_board_is_notified(
     db_session, world, director, proposal, outbox
 ):
-    at = {"actor": director, "document_id": proposal.id}
+    kwargs = {"actor": director, "document_id": proposal.id}
     (meeting,) = agenda_queries.list_meetings_about_case(db_session, proposal.case_id)
     meeting.state = MeetingState.SUMMONED
-    adopting.reopen_document(db_session, **at)
-    adopting.freeze_document(db_session, **at)
+    adopting.reopen_document(db_session, **kwargs)
+    adopting.freeze_document(db_session, **kwargs)
     item = agenda_queries.find_item_about_case(
         db_session, meeting_id=meeting.id, case_id=proposal.case_id
     )
     ask = {"item_id": item.id, "file_version_id": proposal.frozen_id}
     title = agenda_queries.find_annex_of_document(db_session, **ask).title
     assert title == "Årsredovisning 2016 (version 2, utbytt den 15 februari 2017)"
-    told = {one.recipient for one in outbox() if one.heading == "Ny version: Årsredovisning 2016"}
-    assert world.chair.email in told
+    recipients = {
+        email.recipient for email in outbox() if email.heading == "Ny version: Årsredovisning 2016"
+    }
+    assert world.chair.email in recipients

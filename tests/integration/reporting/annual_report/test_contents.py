@@ -22,7 +22,7 @@ from tests.integration.reporting.annual_report.conftest import REPORT
 TODAY = date(2017, 2, 15)
 
 
-def draw(colour: str, width: int = 900) -> bytes:
+def build_png(colour: str, width: int = 900) -> bytes:
     stream = BytesIO()
     Image.new("RGB", (width, 600), colour).save(stream, "PNG")
     return stream.getvalue()
@@ -39,20 +39,20 @@ def list_alt_texts(content: bytes) -> list[str]:
 def test_pictures_and_an_own_annex_are_frozen_archived_corrected_and_carried_over(
     office, db_session, world, director, clock, refusal
 ):
-    make.book(db_session, world)
-    document = make.written(db_session, world)
+    make.import_books(db_session, world)
+    document = make.create_written_document(db_session, world)
     annex = office.post(f"{REPORT}/bilagor/ny", data={"heading": "Konferensen"}).location
     office.post(annex, data=office.get(annex).form() | {"text": "Hundra kom."})
     for path, content, alt_text in (
-        (f"{annex}/bild", draw("red"), " "),
+        (f"{annex}/bild", build_png("red"), " "),
         (f"{annex}/bild", b"ingen bild", "Text"),
-        (f"{REPORT}/omslag", draw("red", 300), "Liten"),
+        (f"{REPORT}/omslag", build_png("red", 300), "Liten"),
     ):
         assert upload(office, path, content, alt_text).status_code == 422
     for colour, alt_text in (("red", "Först"), ("green", "Omslag")):
-        upload(office, f"{REPORT}/omslag", draw(colour), alt_text)
+        upload(office, f"{REPORT}/omslag", build_png(colour), alt_text)
     for colour, alt_text in (("red", "Salen"), ("red", "Salen"), ("blue", "Talaren")):
-        upload(office, f"{annex}/bild", draw(colour), alt_text)
+        upload(office, f"{annex}/bild", build_png(colour), alt_text)
     db_session.expire_all()
     last = f"{REPORT}/bilder/{document.pictures[-1].id}"
     office.post(last, data=office.get(last).form() | {"caption": "Foto: Bo"})
@@ -69,9 +69,9 @@ def test_pictures_and_an_own_annex_are_frozen_archived_corrected_and_carried_ove
     assert (
         refusal(contents.remove_picture, document, picture_id=document.pictures[0].id) == "frozen"
     )
-    make.place(db_session, world, document)
+    make.place_on_agenda(db_session, world, document)
     make.decide(db_session, document)
-    make.on_paper(db_session, world, document, slice(None))
+    make.sign_on_paper(db_session, world, document, slice(None))
 
     paper = queries.load_frozen_paper(document)
     assert document.annexes == ["annex-1", "initiatives"]
@@ -110,7 +110,7 @@ def test_a_draft_with_the_most_pictures_takes_no_more_and_can_be_discarded(
     monkeypatch.setattr(domain, "MAX_PICTURES", 1)
     document = writing.create_document(db_session, actor=director, kind=PaperKind.PLAN, year=2017)
     at = {"actor": director, "document_id": document.id}
-    picture = {"file": services.Upload("a.png", draw("red")), "alt_text": "Röd"}
+    picture = {"file": services.Upload("a.png", build_png("red")), "alt_text": "Röd"}
     contents.add_picture(db_session, **at, **picture, section_id=document.sections[0].id)
 
     assert refusal(contents.add_picture, document, **picture, section_id=None) == "many_pictures"
@@ -119,7 +119,7 @@ def test_a_draft_with_the_most_pictures_takes_no_more_and_can_be_discarded(
 
 
 def test_a_document_frozen_with_other_tables_is_not_said_to_have_changed(db_session, world):
-    document = make.frozen(db_session, world)
+    document = make.create_frozen_report(db_session, world)
     paper = queries.load_frozen_paper(document)
     chapters = tuple(chapter for chapter in paper.chapters if chapter.heading != "Driftredovisning")
     document.figures_sha256 = "of other tables"
@@ -133,7 +133,7 @@ def test_a_document_frozen_with_other_tables_is_not_said_to_have_changed(db_sess
 def test_every_audit_report_is_kept_sent_published_and_archived(
     office, new_client, db_session, world, director, outbox, refusal
 ):
-    document = make.signed(db_session, world)
+    document = make.create_signed_report(db_session, world)
     at = {"actor": director, "document_id": document.id}
     texts = {"Staten": "Tillstyrker", "Fel": "Fel fil", "Kommunerna": "Signerat 121212-1212"}
     for auditor, text in texts.items():

@@ -15,7 +15,7 @@ from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.services import adopting, writing
 from tests.factories import year_documents as make
 from tests.factories.books import sie
-from tests.factories.statements import printed
+from tests.factories.statements import get_row_texts
 from tests.integration.reporting.annual_report.conftest import REPORT
 
 WITH_FUND = """
@@ -35,13 +35,13 @@ WITH_FUND = """
 def test_tkr_is_frozen_with_the_document_and_inherited(
     office, db_session, world, director, refusal
 ):
-    make.book(db_session, world)
-    document = make.written(db_session, world)
+    make.import_books(db_session, world)
+    document = make.create_written_document(db_session, world)
     office.post(f"{REPORT}/enhet", data={"unit": "tkr"})
     adopting.freeze_document(db_session, actor=director, document_id=document.id)
 
     frozen = [*iter_tables(queries.load_frozen_paper(document).chapters)]
-    assert printed(frozen, "balance_requirement.total") == ["100", "–"]
+    assert get_row_texts(frozen, "balance_requirement.total") == ["100", "–"]
     assert {table.columns[0] for table in frozen if table.key != "board"} == {"Belopp i tkr"}
     assert services.find_changes_since_freeze(db_session, document) is None
     assert refusal(writing.choose_unit, document, in_thousands=False) == "frozen"

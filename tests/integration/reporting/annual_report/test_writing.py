@@ -17,12 +17,15 @@ from tests.integration.reporting.annual_report.conftest import REPORT
 JSON = {"Accept": "application/json"}
 
 
-def address(found, key):
-    return f"{found.path}/avsnitt/{next(one.id for one in found.sections if one.key == key)}"
+def section_url(document, key):
+    return (
+        f"{document.path}/avsnitt/"
+        f"{next(section.id for section in document.sections if section.key == key)}"
+    )
 
 
-def printed(answer):
-    body = Document(BytesIO(answer.data)).element.body
+def read_docx_text(response):
+    body = Document(BytesIO(response.data)).element.body
     words = "".join(node.text or "" for node in body.iter() if node.tag.endswith("}t"))
     return " ".join(words.split())
 
@@ -44,33 +47,33 @@ def test_a_document_is_begun_once_and_a_draft_is_the_offices_own(office, browser
     assert "Skapa utkast" in office.get(REPORT).words
 
 
-def test_a_section_saves_itself_and_tells_of_fields_and_typed_figures(office, db_session, world):
-    make.book(db_session, world)
-    found = make.written(db_session, world)
-    here = address(found, "events")
-    form = office.get(here).form()
+def test_section_autosaves_and_reports_bad_fields_and_typed_figures(office, db_session, world):
+    make.import_books(db_session, world)
+    document = make.create_written_document(db_session, world)
+    url = section_url(document, "events")
+    form = office.get(url).form()
     text = "Resultatet blev {{ Resultat }}, {{resultt}} eller 99 000 kr."
-    told = office.post(here, data=form | {"text": text}, headers=JSON).json["told"]
-    assert told["wrong"] == "Fältet {{resultt}} finns inte. Menar du {{resultat}}?"
-    assert told["typed"].startswith("Skrivet för hand: 99 000 kr.")
-    assert "Resultatet blev 100 000 kr" in office.get(here).words
+    remarks = office.post(url, data=form | {"text": text}, headers=JSON).json["told"]
+    assert remarks["wrong"] == "Fältet {{resultt}} finns inte. Menar du {{resultat}}?"
+    assert remarks["typed"].startswith("Skrivet för hand: 99 000 kr.")
+    assert "Resultatet blev 100 000 kr" in office.get(url).words
     assert "Rätta ett fält" in office.get(REPORT).words
     assert "{{resultt}} finns inte" in office.post(f"{REPORT}/las").words
 
-    late = office.post(here, data=form | {"text": "Min text"})
+    late = office.post(url, data=form | {"text": "Min text"})
     assert late.status_code == 409
     assert "Resultatet blev" in late.words
-    form = office.get(here).form()
-    kept = office.post(here, data=form | {"heading": "", "text": "Ny"}, headers=JSON).json
-    assert [one["name"] for one in kept["wrong"]] == ["heading"]
-    assert office.get(here).value("text") == "Ny"
+    form = office.get(url).form()
+    autosave_json = office.post(url, data=form | {"heading": "", "text": "Ny"}, headers=JSON).json
+    assert [error["name"] for error in autosave_json["wrong"]] == ["heading"]
+    assert office.get(url).value("text") == "Ny"
 
 
 def test_the_log_has_one_row_for_a_sitting_and_keeps_a_text_that_is_lost(db_session, world):
-    found = make.written(db_session, world)
+    document = make.create_written_document(db_session, world)
     for text in ("En lång", "En lång och god text", "Kort"):
-        make.write(db_session, world, found, "foreword", text)
-    rows = audit_log.list_entries(db_session, found.sections[0])
+        make.write_section(db_session, world, document, "foreword", text)
+    rows = audit_log.list_entries(db_session, document.sections[0])
     assert [row.details["replaced"] for row in rows] == [
         [["Text", "En lång och god text"]],
         [["Text", ""]],
@@ -78,76 +81,88 @@ def test_the_log_has_one_row_for_a_sitting_and_keeps_a_text_that_is_lost(db_sess
 
 
 def test_own_sections_are_added_moved_and_removed(office, db_session, world, refusal):
-    found = make.written(db_session, world)
-    first = found.sections[0].id
-    open_elsewhere = office.get(address(found, "foreword")).form()
+    document = make.create_written_document(db_session, world)
+    first = document.sections[0].id
+    open_elsewhere = office.get(section_url(document, "foreword")).form()
     new = {"heading": "Goda exempel", "after_id": first, "level": "1"}
-    own = office.post(f"{REPORT}/avsnitt/nytt", data=new).location
+    own_section_url = office.post(f"{REPORT}/avsnitt/nytt", data=new).location
     assert "nyss sparat samma" in office.post(f"{REPORT}/avsnitt/nytt", data=new).words
-    office.post(own, data=office.get(own).form() | {"text": "Ett exempel.", "do": "save"})
+    office.post(
+        own_section_url,
+        data=office.get(own_section_url).form() | {"text": "Ett exempel.", "do": "save"},
+    )
     office.post(f"{REPORT}/ordning", data={"do": f"down:{first}"})
-    saved = office.post(address(found, "foreword"), data=open_elsewhere | {"text": "Förord."})
+    saved = office.post(
+        section_url(document, "foreword"), data=open_elsewhere | {"text": "Förord."}
+    )
     assert saved.status_code == 303
     assert "Goda exempel Ett exempel. Ordföranden har ordet" in office.get(f"{REPORT}/text").words
     stale = office.post(f"{REPORT}/ordning", data={"order": f"{first}"}, headers=JSON)
     assert stale.status_code == 422
-    assert "Goda exempel" in office.get(f"{own}/ta-bort").heading
-    office.post(f"{own}/ta-bort")
+    assert "Goda exempel" in office.get(f"{own_section_url}/ta-bort").heading
+    office.post(f"{own_section_url}/ta-bort")
     assert "Tidigare lydelse Text Ett exempel." in office.get(REPORT).words
-    assert refusal(writing.remove_section, found, section_id=first) == "usual_section"
-    assert refusal(writing.add_section, found, heading=" ", level=1, after_id=first) == "no_heading"
+    assert refusal(writing.remove_section, document, section_id=first) == "usual_section"
+    assert (
+        refusal(writing.add_section, document, heading=" ", level=1, after_id=first) == "no_heading"
+    )
 
 
 def test_last_years_text_is_the_start_and_is_marked_until_touched(office, db_session, world):
-    make.written(db_session, world, year=2015)
+    make.create_written_document(db_session, world, year=2015)
     office.post(
         "/aret/2015/arsredovisning/bilagor", data={"annexes": ["social", "indicators", "scorecard"]}
     )
     assert "Texten från 2015 följer med" in office.get(REPORT).words
     office.post(REPORT)
-    found = queries.find_document(db_session, PaperKind.ANNUAL, 2016)
+    document = queries.find_document(db_session, PaperKind.ANNUAL, 2016)
     page = office.get(REPORT).words
     assert page.count("Från 2015") == 9
     assert "Tomma bilagor kommer inte med: Indikatorrapport, Socialt bokslut och Styrkort." in page
-    here = address(found, "events")
-    assert "Om händelser av väsentlig betydelse 2016." in office.get(here).words
-    office.post(here, data=office.get(here).form() | {"do": "save"})
+    url = section_url(document, "events")
+    assert "Om händelser av väsentlig betydelse 2016." in office.get(url).words
+    office.post(url, data=office.get(url).form() | {"do": "save"})
     assert office.get(REPORT).words.count("Från 2015") == 9
-    onward = office.post(here, data=office.get(here).form() | {"do": "next"})
-    assert onward.location == address(found, "governance")
+    onward = office.post(url, data=office.get(url).form() | {"do": "next"})
+    assert onward.location == section_url(document, "governance")
     assert office.get(REPORT).words.count("Från 2015") == 8
     office.post(f"{REPORT}/bilagor", data=office.get(f"{REPORT}/bilagor").form() | {"annexes": []})
     assert "Inga bilagor är valda" in office.get(REPORT).words
 
 
 def test_rule_add_nothing_is_frozen_without_books(db_session, world, refusal):
-    assert refusal(adopting.freeze_document, make.written(db_session, world)) == "flawed"
+    assert (
+        refusal(adopting.freeze_document, make.create_written_document(db_session, world))
+        == "flawed"
+    )
 
 
 def test_rule_last_a_failed_check_is_explained_in_a_note_that_is_printed(
     office, db_session, world, clock, refusal, sign_in
 ):
-    make.signed(db_session, world)
+    make.create_signed_report(db_session, world)
     clock.stop("2018-02-15T12:00")
-    make.book(db_session, world, costs=950_000)
-    make.book(db_session, world, 2017, equity=250_000)
-    found = make.written(db_session, world, year=2017)
+    make.import_books(db_session, world, costs=950_000)
+    make.import_books(db_session, world, 2017, equity=250_000)
+    document = make.create_written_document(db_session, world, year=2017)
     sign_in(office, world.director)
-    page = office.get(f"{found.path}/avvikelser")
+    page = office.get(f"{document.path}/avvikelser")
     assert "950 000" in page.words
     for text in ("Fel.", "", "En faktura för {{ar}} kom sent."):
-        form = office.get(f"{found.path}/avvikelser").form()
-        office.post(f"{found.path}/avvikelser", data=form | {"text": text})
-    older = office.post(f"{found.path}/avvikelser", data=page.form() | {"text": "Annat."})
+        form = office.get(f"{document.path}/avvikelser").form()
+        office.post(f"{document.path}/avvikelser", data=form | {"text": text})
+    older = office.post(f"{document.path}/avvikelser", data=page.form() | {"text": "Annat."})
     assert "”Förklaring” har ändrats till ”En faktura" in older.words
-    assert "En faktura för 2017 kom sent." in printed(office.get(f"{found.path}/dokument.docx"))
-    assert refusal(writing.explain_check, found, key="annan", text="Nej") == "check_gone"
+    assert "En faktura för 2017 kom sent." in read_docx_text(
+        office.get(f"{document.path}/dokument.docx")
+    )
+    assert refusal(writing.explain_check, document, key="annan", text="Nej") == "check_gone"
 
 
 def test_rule_gdpr_a_personnummer_is_not_frozen_without_a_reason(office, db_session, world):
-    make.book(db_session, world)
-    found = make.written(db_session, world)
-    make.write(db_session, world, found, "events", "Hon, 121212-1212, fick arbete.")
+    make.import_books(db_session, world)
+    document = make.create_written_document(db_session, world)
+    make.write_section(db_session, world, document, "events", "Hon, 121212-1212, fick arbete.")
     refused = office.post(f"{REPORT}/las")
     assert refused.status_code == 422
     (link,) = [a for a in refused.tree.iter("a") if "121212-…" in "".join(a.itertext())]
@@ -158,56 +173,58 @@ def test_rule_gdpr_a_personnummer_is_not_frozen_without_a_reason(office, db_sess
 
 
 @pytest.mark.both_databases
-def test_what_is_frozen_stands_until_it_is_reopened(office, browser_of, db_session, world, refusal):
-    found = make.frozen(db_session, world)
+def test_frozen_document_is_unchanged_until_reopened(
+    office, browser_of, db_session, world, refusal
+):
+    document = make.create_frozen_report(db_session, world)
     auditor = browser_of(world.auditor)
     before = auditor.get(f"{REPORT}/dokument.docx")
-    assert "Resultatet blev 100 000 kr." in printed(before)
-    assert "Bo Almqvist" in printed(before)
+    assert "Resultatet blev 100 000 kr." in read_docx_text(before)
+    assert "Bo Almqvist" in read_docx_text(before)
     assert "Siffrorna har ändrats" not in office.get(REPORT).words
     assert auditor.get(f"{REPORT}/tabeller.xlsx").data.startswith(b"PK")
-    here = address(found, "events")
-    assert office.get(here).location == REPORT
-    late = office.post(here, data={"heading": "Händelser", "text": "Min sena text", "version": 3})
+    url = section_url(document, "events")
+    assert office.get(url).location == REPORT
+    late = office.post(url, data={"heading": "Händelser", "text": "Min sena text", "version": 3})
     assert (late.status_code, late.value("text")) == (422, "Min sena text")
 
-    make.book(db_session, world, costs=950_000)
+    make.import_books(db_session, world, costs=950_000)
     assert "Resultaträkning" in office.get(REPORT).words.partition("Siffrorna har ändrats")[2]
     assert auditor.get(f"{REPORT}/dokument.docx").data == before.data
     assert "Resultatet blev 100 000 kr." in auditor.get(f"{REPORT}/text").words
     assert "blir ett utkast" in office.get(f"{REPORT}/las-upp").words
     office.post(f"{REPORT}/las-upp")
     assert "Resultatet blev 50 000 kr." in office.get(f"{REPORT}/text").words
-    assert refusal(writing.discard_draft, found) == "has_case"
-    assert refusal(adopting.reopen_document, found) == "not_proposed"
-    assert found.state is DocumentState.DRAFTING
+    assert refusal(writing.discard_draft, document) == "has_case"
+    assert refusal(adopting.reopen_document, document) == "not_proposed"
+    assert document.state is DocumentState.DRAFTING
 
 
 def test_two_people_at_the_same_moment_begin_one_document(db_session, director, monkeypatch):
     which = {"actor": director, "kind": PaperKind.ANNUAL, "year": 2016}
     first = writing.create_document(db_session, **which)
-    seen = iter([None, first])  # the second one looked before the first had saved
-    monkeypatch.setattr(queries, "find_document", lambda *_: next(seen))
+    lookups = iter([None, first])  # the second one looked before the first had saved
+    monkeypatch.setattr(queries, "find_document", lambda *_: next(lookups))
 
     assert writing.create_document(db_session, **which) is first
     assert len(audit_log.list_entries(db_session, first)) == 1
 
 
 def test_the_members_get_no_plan_that_is_unfinished_or_adopted(db_session, director):
-    found = writing.create_document(db_session, actor=director, kind=PaperKind.PLAN, year=2017)
+    document = writing.create_document(db_session, actor=director, kind=PaperKind.PLAN, year=2017)
     assert services.find_plan_for_consultation(db_session, 2017) is None
-    found.state = DocumentState.ADOPTED
+    document.state = DocumentState.ADOPTED
     with db_session.no_autoflush:
         assert services.find_plan_for_consultation(db_session, 2017) is None
 
 
 def test_a_text_written_after_the_page_was_opened_is_not_locked(office, db_session, world):
-    make.book(db_session, world)
-    found, address = make.written(db_session, world), f"{REPORT}/las"
+    make.import_books(db_session, world)
+    document, address = make.create_written_document(db_session, world), f"{REPORT}/las"
     older = office.get(address).form()
-    make.write(db_session, world, found, "events", "En ny händelse.")
+    make.write_section(db_session, world, document, "events", "En ny händelse.")
 
     refused = office.post(address, data=older)
 
-    assert found.state is DocumentState.DRAFTING
+    assert document.state is DocumentState.DRAFTING
     assert office.post(address, data=refused.form()).status_code == 303

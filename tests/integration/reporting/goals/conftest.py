@@ -22,7 +22,7 @@ def director(db_session, client, sign_in, clock):
 def send(client, director):
     """Fill in the form of a page as a browser does, and follow where it leads."""
 
-    def do(path, by=client, **values):
+    def submit(path, by=client, **values):
         return by.post(path, data=by.get(path).form() | values, follow_redirects=True)
 
-    return do
+    return submit

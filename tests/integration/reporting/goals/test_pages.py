@@ -43,16 +43,16 @@ EXAMPLE = {
 SCB = "region;månad;Summa helårsekvivalenter;Folkmängd\nBoden;2015M06;2100;15000\n"
 
 
-def add(send, session, text, measure, target=""):
+def add_goal(send, session, text, measure, target=""):
     send(f"{YEAR}/nytt", text=text, measure=measure, target=target)
     return (
         f"{YEAR}/"
-        f"{next(one.id for one in queries.find_goal_year(session, 2016).goals if one.text == text)}"
+        f"{next(goal.id for goal in queries.find_goal_year(session, 2016).goals if goal.text == text)}"
     )
 
 
-def in_word(answer):
-    return zipfile.ZipFile(io.BytesIO(answer.data)).read("word/document.xml").decode()
+def read_document_xml(response):
+    return zipfile.ZipFile(io.BytesIO(response.data)).read("word/document.xml").decode()
 
 
 @pytest.mark.both_databases
@@ -60,8 +60,8 @@ def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(
     client, new_client, send, db_session, director
 ):
     assert "Året har inga mål" in send(f"{YEAR}/gor-slutligt").words
-    plan = add(send, db_session, "Alla har en plan", "persons", "80 %")
-    group = add(send, db_session, "Styrgrupp finns", "yes")
+    plan = add_goal(send, db_session, "Alla har en plan", "persons", "80 %")
+    group = add_goal(send, db_session, "Styrgrupp finns", "yes")
     assert "behöver ett resultat" in client.post(f"{YEAR}/gor-slutligt").words
 
     assert "Procenten räknas fram" in send(f"{plan}/resultat", result="74 %").words
@@ -80,7 +80,7 @@ def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(
     assert "77 av 104 deltagare (74 %) Kön var lång. Inte uppnått" in final
     assert "är slutliga" in send(f"{plan}/resultat", comment="Annat").words
     assert "index är 100 (1 av 1 mått)" in client.get(f"{YEAR}/jamstalldhet").words
-    assert "Kön var lång." in in_word(client.get(f"{YEAR}/styrkort.docx"))
+    assert "Kön var lång." in read_document_xml(client.get(f"{YEAR}/styrkort.docx"))
     assert client.get(f"{YEAR}/socialt-bokslut.xlsx").data.startswith(b"PK")
     assert (
         queries.build_goals_table(db_session, 2016, results=False)
@@ -92,7 +92,7 @@ def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(
     anybody, public = new_client(), "/resultat/2016/socialt-bokslut.docx"
     assert anybody.get(public).status_code == 404
     indicators.choose_public(db_session, actor=director, year=2016, keys=["socialt-bokslut-1"])
-    assert "Året i korthet." in in_word(anybody.get(public))
+    assert "Året i korthet." in read_document_xml(anybody.get(public))
     assert "Kön var lång." in anybody.get("/resultat/2016/socialt-bokslut-1").words
     assert anybody.get("/resultat/2016/styrkort.docx").status_code == 404
 
@@ -106,11 +106,13 @@ def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(
 
 def test_the_scorecard_in_word_is_green_and_red_with_words(client, send, db_session):
     for text, result in (("Styrgrupp finns", "Ja"), ("Plan finns", "Nej")):
-        send(f"{add(send, db_session, text, 'yes')}/resultat", result=result, comment="Se här.")
+        send(
+            f"{add_goal(send, db_session, text, 'yes')}/resultat", result=result, comment="Se här."
+        )
 
     coloured = re.findall(
         r'<w:color w:val="(\w+)"/></w:rPr><w:t[^>]*>([^<]+)',
-        in_word(client.get(f"{YEAR}/styrkort.docx")),
+        read_document_xml(client.get(f"{YEAR}/styrkort.docx")),
     )
 
     assert coloured == [("1B6B34", "✔\u00a0Uppnått"), ("B3261E", "✘\u00a0Inte uppnått")]
@@ -119,17 +121,17 @@ def test_the_scorecard_in_word_is_green_and_red_with_words(client, send, db_sess
 def test_a_goal_gets_the_figure_and_the_words_of_the_years_reworded_question(
     send, db_session, director
 ):
-    add(send, db_session, "Stödet är till nytta", "asked:1.ongoing", "70")
+    add_goal(send, db_session, "Stödet är till nytta", "asked:1.ongoing", "70")
     closed_survey(db_session, director, 2016, words="Hjälper det?", Stora=(13, 16, 0, 0))
     riket = {"1.ongoing": FigureEntry("1.ongoing", 75)}
-    seen = fingerprint({}, riket)
+    seen_fingerprint = fingerprint({}, riket)
     indicators.save_figures(
         db_session,
         actor=director,
         year=2016,
         source=Source.NATIONAL,
         new_entries=riket,
-        seen_fingerprint=seen,
+        seen_fingerprint=seen_fingerprint,
     )
 
     (goal,) = queries.load_areas(db_session, 2016)[0].goals
@@ -141,7 +143,7 @@ def test_a_goal_gets_the_figure_and_the_words_of_the_years_reworded_question(
 
 
 def test_the_prose_holds_fields_and_a_typed_per_cent_is_pointed_out(client, send, db_session):
-    goal = add(send, db_session, "Alla har en plan", "persons", "70")
+    goal = add_goal(send, db_session, "Alla har en plan", "persons", "70")
     send(f"{goal}/resultat", result="77 av 104 deltagare")
     field = f"{{{{mal.{goal.rpartition('/')[2]}}}}}"
     assert field in client.get(f"{YEAR}/inledning").words
@@ -158,7 +160,7 @@ def test_the_prose_holds_fields_and_a_typed_per_cent_is_pointed_out(client, send
 
 
 def test_next_year_starts_with_the_goals_but_not_their_results(client, send, db_session):
-    goal = add(send, db_session, "Fyra möten", "number", "4")
+    goal = add_goal(send, db_session, "Fyra möten", "number", "4")
     send(f"{goal}/resultat", result="3", comment="Ett ställdes in.")
     send(f"{YEAR}/jamstalldhet/nytt", name="Styrelsen", source="seats", women="3", men="2")
 
@@ -180,11 +182,11 @@ def test_next_year_starts_with_the_goals_but_not_their_results(client, send, db_
 
 
 def test_goals_areas_and_measures_are_changed_moved_and_removed(client, send, db_session):
-    first = add(send, db_session, "Första", "number", "4")
-    second = add(send, db_session, "Andra", "yes")
+    first = add_goal(send, db_session, "Första", "number", "4")
+    second = add_goal(send, db_session, "Andra", "yes")
     send(f"{first}/resultat", result="5")
     plan = queries.find_goal_year(db_session, 2016)
-    area, last = (f"{YEAR}/omraden/{one.id}" for one in (plan.areas[0], plan.areas[-1]))
+    area, last = (f"{YEAR}/omraden/{plan_area.id}" for plan_area in (plan.areas[0], plan.areas[-1]))
     opened = client.get(first).form()
 
     assert "finns redan" in send(f"{YEAR}/nytt", text="FÖRSTA", measure="yes").words
@@ -197,11 +199,14 @@ def test_goals_areas_and_measures_are_changed_moved_and_removed(client, send, db
     send(first, area_id=plan.areas[-1].id)
     send(last, name="Pengar", text="Om pengarna.", place="1")
     send(f"{YEAR}/omraden/nytt", name="Nytt")
-    assert [(one.name, len(one.goals)) for one in plan.areas][::4] == [("Pengar", 1), ("Nytt", 0)]
+    assert [(plan_area.name, len(plan_area.goals)) for plan_area in plan.areas][::4] == [
+        ("Pengar", 1),
+        ("Nytt", 0),
+    ]
     assert "har mål" in client.post(f"{area}/ta-bort").words
     client.post(f"{second}/ta-bort")
     client.post(f"{area}/ta-bort")
-    assert ([one.text for one in plan.goals], len(plan.areas)) == (["Min text"], 4)
+    assert ([goal.text for goal in plan.goals], len(plan.areas)) == (["Min text"], 4)
 
     new = f"{YEAR}/jamstalldhet/nytt"
     assert "Procenten" in send(new, name="Personal", source="seats", women="80 %", men="2").words
@@ -211,19 +216,19 @@ def test_goals_areas_and_measures_are_changed_moved_and_removed(client, send, db
     assert "Inga mått" in client.post(f"{measure}/ta-bort", follow_redirects=True).words
 
 
-def report(session, office):
-    found = create_initiative(session, office, "Växthuset", year=2016, rhythm=Rhythm.YEAR)
-    found.goals = []
-    sheet = build_sheet(session, reports.get_schedule(session, found), 1)
+def send_initiative_report(session, office):
+    initiative = create_initiative(session, office, "Växthuset", year=2016, rhythm=Rhythm.YEAR)
+    initiative.goals = []
+    sheet = build_sheet(session, reports.get_schedule(session, initiative), 1)
     answers = dict.fromkeys([*sheet.lines, "forecast"], 0) | {"happened": "Provtext"}
     answers |= {"new-women": 30, "new-men": 25, "from-af": 55, "ended-women": 15, "ended-men": 15}
     answers |= {"why-work-women": 5, "why-work-men": 9, "why-health-women": 10, "why-health-men": 6}
-    which = {"actor": office, "initiative": found, "number": 1}
-    saved = reporting.save_report(session, version=0, answers=answers, **which)
-    reporting.send_report(session, version=saved.version_id, **which)
+    report_ref = {"actor": office, "initiative": initiative, "number": 1}
+    saved = reporting.save_report(session, version=0, answers=answers, **report_ref)
+    reporting.send_report(session, version=saved.version_id, **report_ref)
 
 
-def book(session, office):
+def import_books(session, office):
     sie = (
         '#FLAGGA 0\n#SIETYP 4\n#RAR 0 20160101 20161231\n#KONTO 1930 "Bank"\n'
         '#KONTO 3010 "Driftbidrag från staten"\n#KONTO 4010 "Individinriktade insatser"\n'
@@ -263,14 +268,14 @@ def test_results_come_from_reports_surveys_and_books_and_stay_once_final(
         "equity": 10,
         "asked:1.ongoing": 70,
     }.items():
-        last = add(send, db_session, f"Mål {target}", measure, target)
+        last = add_goal(send, db_session, f"Mål {target}", measure, target)
     for source in ("work", "asked:1.ongoing", "asked:2.ongoing"):
         send(f"{YEAR}/jamstalldhet/nytt", name=source, source=source)
     assert client.get(YEAR).words.count("Uppgift saknas") == 4
-    report(db_session, director)
-    book(db_session, director)
+    send_initiative_report(db_session, director)
+    import_books(db_session, director)
     adopt_budget(db_session, director)
-    add(send, db_session, "Budgeten hålls", "budget")
+    add_goal(send, db_session, "Budgeten hålls", "budget")
     send(f"{last}/resultat", comment="Enkäten är inte klar.")
     assert "2 mått räknas inte" in client.get(f"{YEAR}/gor-slutligt").words
     lock = "/aret/2016/arsredovisning/las"
@@ -288,7 +293,7 @@ def test_results_come_from_reports_surveys_and_books_and_stay_once_final(
     send(f"{YEAR}/oppna", reason="Enkäten är klar")
     with client.foreign_words_allowed():
         words = client.get(f"{YEAR}/socialt-bokslut").words
-    for said in (
+    for expected_text in (
         "14 av 30 avslutade (47 %) Uppnått",
         "600 av 800 kr i kostnader (75 %) Uppnått",
         "200 av 1 000 kr i medlemsbidrag (20 %) Uppnått",
@@ -298,7 +303,7 @@ def test_results_come_from_reports_surveys_and_books_and_stay_once_final(
         "5 av 14 personer (36 %) 9 av 14 personer (64 %) 40–60 % Inte jämställt",
         "index är 50 (1 av 2 mått)",
     ):
-        assert said in words
+        assert expected_text in words
 
 
 def test_rule_anon_an_example_is_shown_only_as_a_second_person_has_passed_it(
@@ -309,7 +314,7 @@ def test_rule_anon_an_example_is_shown_only_as_a_second_person_has_passed_it(
     sign_in(member, Role.REGULAR)
     for person in db_session.scalars(select(Person)):
         person.email = f"person{person.id}@example.se"
-    add(send, db_session, "Ett exempel", "examples", "0")
+    add_goal(send, db_session, "Ett exempel", "examples", "0")
     new = f"{YEAR}/goda-exempel/nytt"
     assert "personnummer" in send(new, **EXAMPLE | {"changed": "19121212-1212"}).words
     assert "Ålder: 23-åring" in send(new, **EXAMPLE).words
@@ -317,13 +322,13 @@ def test_rule_anon_an_example_is_shown_only_as_a_second_person_has_passed_it(
     row = db_session.scalars(select(GoodExample)).one()
     path = f"{YEAR}/goda-exempel/{row.id}"
 
-    def shown():
+    def is_shown_on_pages():
         pages = (f"{YEAR}/socialt-bokslut", f"{YEAR}/goda-exempel")
-        return ["De skrev en plan." in member.get(one).words for one in pages]
+        return ["De skrev en plan." in member.get(url).words for url in pages]
 
-    def answer(by, said, remark=""):
-        data = {"version": row.version_id, "recognisable": said, "remark": remark}
-        return by.post(path, data=data, follow_redirects=True).words
+    def answer(browser, recognisable, remark=""):
+        data = {"version": row.version_id, "recognisable": recognisable, "remark": remark}
+        return browser.post(path, data=data, follow_redirects=True).words
 
     assert chair.get(path).status_code == 403
     for _twice in range(2):
@@ -336,28 +341,35 @@ def test_rule_anon_an_example_is_shown_only_as_a_second_person_has_passed_it(
     answer(chair, "ja", "Åldern.")
     late = answer(chair, "nej", "Det går bra.")
     assert ("har redan svarat" in late, "23-åring" in late) == (True, False)
-    asked, returned = outbox()
+    request_email, returned = outbox()
     link = db_session.scalars(select(EntryLink)).one()  # this chair has not chosen a password
-    assert (link.target, "/svara/konto/" in asked.body, path in returned.body) == (path, True, True)
-    assert (asked.recipient != returned.recipient, "23-åring" in asked.body) == (True, False)
+    assert (link.target, "/svara/konto/" in request_email.body, path in returned.body) == (
+        path,
+        True,
+        True,
+    )
+    assert (request_email.recipient != returned.recipient, "23-åring" in request_email.body) == (
+        True,
+        False,
+    )
     assert "Skriv om ett gott exempel" in client.get("/oversikt").words
     assert "gott exempel" not in chair.get("/oversikt").words
     assert "Ett gott exempel är inte godkänt" in client.get(f"{YEAR}/gor-slutligt").words
     send(f"{path}/andra", situation="Någon hade kontakt med tre myndigheter.")
     client.post(f"{path}/be-om-lasning")
     assert "har ändrats" in chair.post(path, data=read | {"recognisable": "nej"}).words
-    assert shown() == [False, False]
+    assert is_shown_on_pages() == [False, False]
 
     answer(chair, "nej")
     send(f"{path}/andra")  # saved as it was
-    assert shown() == [True, True]
+    assert is_shown_on_pages() == [True, True]
     send(f"{YEAR}/gor-slutligt")
     assert "är slutliga" in send(f"{path}/ta-bort").words
     send(f"{YEAR}/oppna", reason="Exemplet")
     send(f"{path}/andra", changed="Hen arbetar.")
-    assert shown() == [False, False]
+    assert is_shown_on_pages() == [False, False]
     assert "Inga exempel" in send(f"{path}/ta-bort").words
-    log = [(one.sentence, one.details) for one in db_session.scalars(select(AuditEntry))]
+    log = [(entry.sentence, entry.details) for entry in db_session.scalars(select(AuditEntry))]
     assert not [text for text in EXAMPLE.values() if text in str(log)]
 
 
@@ -381,13 +393,13 @@ def test_a_colleague_is_asked_before_the_chair(client, new_client, sign_in, send
     assert "Godkänt" in send(path, colleague, recognisable="nej", remark="Påhittad ålder.").words
 
 
-def test_scbs_file_counts_once_it_is_saved_and_can_be_taken_back(client, send, db_session):
+def test_scb_file_counts_only_once_saved_and_can_be_removed(client, send, db_session):
     page = f"{YEAR}/helarsekvivalenter"
 
     def bring(text):
         return send(f"{page}/las-in", file=(io.BytesIO(text.encode("cp1252")), "HE0000.csv"))
 
-    add(send, db_session, "Färre står utanför", "equivalents")
+    add_goal(send, db_session, "Färre står utanför", "equivalents")
     assert "Filen saknar ”Folkmängd”" in bring(SCB.replace("Folkmängd", "Andel")).words
     first = bring(f"{SCB}Boden;2016M06;2000;15000\n")
     assert "Boden juni 2015 juni 2016 2 Totalt" in first.words
@@ -412,4 +424,4 @@ def test_a_file_that_was_left_unsaved_goes_when_the_next_is_read(db_session, dir
     for name in ("första.csv", "andra.csv"):
         equivalents.import_file(db_session, actor=director, name=name, content=SCB.encode())
 
-    assert [one.name for one in queries.list_unsaved_files(db_session)] == ["andra.csv"]
+    assert [file.name for file in queries.list_unsaved_files(db_session)] == ["andra.csv"]

@@ -66,16 +66,16 @@ def test_rule_small_holds_on_the_page_in_word_and_in_excel(
 @pytest.mark.both_databases
 def test_a_paste_is_saved_only_as_it_was_shown(db_session, client, office):
     path = f"{YEAR}/riket"
-    shown = send(client, path, text=RIKET, do="save")
-    assert "61 % Ny" in shown.words
-    assert "Gruppen ”Allmänheten” finns inte" in shown.words
-    changed = shown.form() | {"do": "save", "text": RIKET.replace("61", "62")}
+    preview = send(client, path, text=RIKET, do="save")
+    assert "61 % Ny" in preview.words
+    assert "Gruppen ”Allmänheten” finns inte" in preview.words
+    changed = preview.form() | {"do": "save", "text": RIKET.replace("61", "62")}
     assert "62 % Ny" in client.post(path, data=changed).words
     assert queries.load_entries(db_session, 2016, Source.NATIONAL) == {}
 
-    for told in ("En rad är sparad", "Inget är ändrat"):
-        saved = client.post(path, data=shown.form() | {"do": "save"}, follow_redirects=True)
-        assert told in saved.text
+    for message in ("En rad är sparad", "Inget är ändrat"):
+        saved = client.post(path, data=preview.form() | {"do": "save"}, follow_redirects=True)
+        assert message in saved.text
     assert "Rikets resultat är sparade" in saved.words
     assert "med sin rubrikrad" in send(client, path, text="87 %").words
     assert load_workbook(io.BytesIO(client.get(f"{path}/mall.xlsx").data)).active["D1"].value
@@ -111,18 +111,18 @@ def test_typed_counts_are_corrected_and_taken_away_but_not_over_anothers(
     send(client, path, **{"all-1": ""})
     assert set(queries.load_entries(db_session, 2016, Source.OWN)) == {"svar.ongoing", "11"}
     with pytest.raises(DomainError, match=r"indicators\.impossible"):
-        given = {"99": FigureEntry("99", 1, 2)}
+        entries = {"99": FigureEntry("99", 1, 2)}
         services.save_figures(
             db_session,
             actor=office,
             year=2016,
             source=Source.OWN,
-            new_entries=given,
+            new_entries=entries,
             seen_fingerprint="",
         )
 
 
-def test_a_comment_stands_in_the_report_and_two_writers_are_told(db_session, client, office):
+def test_comment_appears_in_report_and_concurrent_edit_conflicts(db_session, client, office):
     closed_survey(db_session, office, 2016, Stora=(15, 20, 0, 0))
     path = f"{YEAR}/del/1"
     stale = client.get(path).form()
@@ -131,7 +131,7 @@ def test_a_comment_stands_in_the_report_and_two_writers_are_told(db_session, cli
     assert "kommentaren nämner 80 %" in send(client, path, text="Hela 80 % är nöjda.").words
     assert client.post(path, data=stale | {"text": "Min text"}).status_code == 409
     assert "Kommentaren är sparad" in send(client, path).text
-    chapters = {one.heading: one for one in documents.report_chapters(db_session, 2016)}
+    chapters = {chapter.heading: chapter for chapter in documents.report_chapters(db_session, 2016)}
     assert chapters["Indikator 1"].parts[-1] == "**Kommentar:** Hela 80 % är nöjda."
     assert documents.report_chapters(db_session, 2015) == []
 
@@ -139,7 +139,7 @@ def test_a_comment_stands_in_the_report_and_two_writers_are_told(db_session, cli
 def test_nothing_is_public_until_it_is_chosen(db_session, client, new_client, office):
     closed_survey(db_session, office, 2017, Stora=(15, 20, 0, 0))
     services.save_comment(db_session, actor=office, year=2017, key="1", text="Bra år.", version=0)
-    found = create_initiative(db_session, office)
+    initiative = create_initiative(db_session, office)
     everybody, path = new_client(), "/indikatorer/2017/publicera"
     assert "Inga resultat är publicerade" in everybody.get("/resultat").words
     assert everybody.get("/resultat/2017").status_code == 404
@@ -149,15 +149,15 @@ def test_nothing_is_public_until_it_is_chosen(db_session, client, new_client, of
     client.post(path, data=older)  # which undoes nothing
     closed_survey(db_session, office, 2017, "En till", Lilla=(6, 12, 0, 0))
     assert "15 av 20" in everybody.get(f"/resultat/2017/{OVERVIEW}").words
-    assert found.name not in everybody.get("/resultat").words
+    assert initiative.name not in everybody.get("/resultat").words
     assert everybody.get(f"/resultat/2017/{COMMENTS}").status_code == 404
     assert "En till ingår inte" in client.get(path).words
 
     send(client, path, keys=list(services.map_offers(db_session, 2017)))
-    shown = everybody.get(f"/resultat/2017/{DETAILS}").words
-    assert ("21 av 32" in shown, "Bra år" in shown) == (True, False)
+    public_text = everybody.get(f"/resultat/2017/{DETAILS}").words
+    assert ("21 av 32" in public_text, "Bra år" in public_text) == (True, False)
     assert "Bra år" in everybody.get(f"/resultat/2017/{COMMENTS}").words
-    assert found.name in everybody.get("/resultat/2017").words
+    assert initiative.name in everybody.get("/resultat/2017").words
     excel = f"/resultat/2017/{OVERVIEW}/tabeller.xlsx"
     assert load_workbook(io.BytesIO(everybody.get(excel).data)).sheetnames
 
@@ -167,31 +167,31 @@ def test_nothing_is_public_until_it_is_chosen(db_session, client, new_client, of
         services.choose_public(db_session, actor=office, year=2017, keys=["insats.999"])
 
 
-def test_a_public_initiative_tells_what_accepted_reports_say(db_session, new_client, office, clock):
-    found = create_initiative(db_session, office)
-    services.choose_public(db_session, actor=office, year=2017, keys=[f"insats.{found.id}"])
+def test_public_initiative_page_shows_accepted_reports(db_session, new_client, office, clock):
+    initiative = create_initiative(db_session, office)
+    services.choose_public(db_session, actor=office, year=2017, keys=[f"insats.{initiative.id}"])
     clock.stop("2017-08-21T10:00")
-    send_report(db_session, office, found, accept=True)
+    send_report(db_session, office, initiative, accept=True)
     everybody = new_client()
 
-    shown = everybody.get(f"/resultat/2017/insats.{found.id}").words
-    assert "Rapporterna omfattar 31 deltagare" in shown
-    assert "Bedömning" in shown
+    public_text = everybody.get(f"/resultat/2017/insats.{initiative.id}").words
+    assert "Rapporterna omfattar 31 deltagare" in public_text
+    assert "Bedömning" in public_text
 
     few = create_initiative(db_session, office, "Liten")
     sheet = build_sheet(db_session, reports.get_schedule(db_session, few), 1)
-    answers = {key: one for key, one in invented(sheet).items() if not key.startswith("why-")}
+    answers = {key: answer for key, answer in invented(sheet).items() if not key.startswith("why-")}
     answers |= {"ended-women": 3, "ended-men": 0, "why-work-women": 3}
     which = {"actor": office, "initiative": few, "number": 1}
     row = reporting.save_report(db_session, version=0, answers=answers, **which)
     reporting.send_report(db_session, version=row.version_id, **which)
     # Those who ended in all initiatives, less this one's, would tell the other's three.
-    for page in (f"/resultat/2017/insats.{found.id}", f"/beviljade-insatser/{found.id}"):
+    for page in (f"/resultat/2017/insats.{initiative.id}", f"/beviljade-insatser/{initiative.id}"):
         assert "Avslutade dolt" in everybody.get(page).words
 
     mark = Confidentiality("OSL 26 kap. 1 §", "Förbundet", date(2017, 8, 21))
-    register.mark_case(db_session, actor=office, case_id=found.case_id, mark=mark)
-    assert found.name not in everybody.get("/resultat").words
+    register.mark_case(db_session, actor=office, case_id=initiative.case_id, mark=mark)
+    assert initiative.name not in everybody.get("/resultat").words
 
 
 def test_more_answers_than_people_asked_are_named(db_session, client, office):
@@ -245,7 +245,7 @@ def test_rule_anon_last_years_survey_is_public_only_while_it_is_locked(
     assert "6 av 11" not in everybody.get(page).words
 
 
-def test_an_older_page_does_not_publish_again_what_has_been_taken_back(db_session, client, office):
+def test_stale_page_does_not_republish_withdrawn_survey(db_session, client, office):
     path = "/indikatorer/2017/publicera"
     closed_survey(db_session, office, 2017, Stora=(15, 20, 0, 0))
     send(client, path, keys=[OVERVIEW])

@@ -16,4 +16,4 @@ def director(db_session, client, sign_in, clock):
 
 @pytest.fixture
 def link(db_session, director):
-    return surveys.opened(db_session, director)
+    return surveys.create_open_survey(db_session, director)

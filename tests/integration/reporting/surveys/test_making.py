@@ -16,14 +16,14 @@ from app.reporting.surveys.domain import SurveyEvent, catalogue
 from app.reporting.surveys.services import answering, designing
 from tests.factories import surveys
 from tests.factories.reports import create_initiative
-from tests.factories.surveys import FIRST, page_of, survey_page
+from tests.factories.surveys import FIRST, build_link_path, build_survey_path
 from tests.support import people
 
 
-def send(client, address, **typed):
-    page = client.get(address)
-    form = page.form() if "/fraga/" not in address else _question_form(page)
-    return client.post(address, data=form | typed, follow_redirects=True)
+def submit_form(client, url, **form_values):
+    page = client.get(url)
+    form = page.form() if "/fraga/" not in url else _question_form(page)
+    return client.post(url, data=form | form_values, follow_redirects=True)
 
 
 def _question_form(page):
@@ -32,8 +32,8 @@ def _question_form(page):
     }
 
 
-def links(survey):
-    return [(one.group, one.name) for one in survey.invitations]
+def list_links(survey):
+    return [(invitation.group, invitation.name) for invitation in survey.invitations]
 
 
 def test_the_national_survey_starts_with_links_and_next_years_from_it(db_session, client, director):
@@ -41,46 +41,54 @@ def test_the_national_survey_starts_with_links_and_next_years_from_it(db_session
     create_initiative(db_session, director, "Nya steg", year=2018)
     assert "ingen enkät ännu" in client.get("/enkater").words
 
-    page = send(client, "/enkater/ny")
+    page = submit_form(client, "/enkater/ny")
     (first,) = queries.list_surveys(db_session)
     assert first.questions == [*catalogue.QUESTIONS, *catalogue.SUGGESTED]
-    assert links(first)[:3] == [
+    assert list_links(first)[:3] == [
         ("ongoing", "Vägen vidare"),
         ("ended", "Vägen vidare"),
         ("staff", ""),
     ]
     assert "(NNS)" in client.get(f"{page.request.path}/grupp/staff").words
-    assert "finns redan en enkät" in send(client, "/enkater/ny").words
+    assert "finns redan en enkät" in submit_form(client, "/enkater/ny").words
 
-    send(client, f"{page.request.path}/grupp/referrers/fraga/ny", text="Fick du svar?")
-    send(client, f"{page.request.path}/uppgifter", intro="Hej!", last_day="1 mars 2017")
-    send(client, "/enkater/ny", start=first.id, year="2018", title="Nästa")
+    submit_form(client, f"{page.request.path}/grupp/referrers/fraga/ny", text="Fick du svar?")
+    submit_form(client, f"{page.request.path}/uppgifter", intro="Hej!", last_day="1 mars 2017")
+    submit_form(client, "/enkater/ny", start=first.id, year="2018", title="Nästa")
     second = queries.list_surveys(db_session)[0]
     assert (second.questions, second.intro, second.last_day) == (first.questions, "Hej!", None)
-    assert (links(second)[0], links(second)[-1]) == (("ongoing", "Nya steg"), ("referrers", ""))
-    assert not {one.code for one in first.invitations} & {one.code for one in second.invitations}
+    assert (list_links(second)[0], list_links(second)[-1]) == (
+        ("ongoing", "Nya steg"),
+        ("referrers", ""),
+    )
+    assert not {invitation.code for invitation in first.invitations} & {
+        invitation.code for invitation in second.invitations
+    }
     copied = client.get(f"/enkater/2018/{second.id}/grupp/ongoing/fraga/{FIRST.key}")
     assert "ställdes också 2017" in copied.words
-    taken = send(client, f"{page.request.path}/uppgifter", year="2018", title="Nästa")
+    taken = submit_form(client, f"{page.request.path}/uppgifter", year="2018", title="Nästa")
     assert "finns redan en enkät" in taken.words
-    send(client, f"{page.request.path}/uppgifter")
-    assert [one.action for one in audit_log.list_entries(db_session, first)].count(
+    submit_form(client, f"{page.request.path}/uppgifter")
+    assert [entry.action for entry in audit_log.list_entries(db_session, first)].count(
         "survey.described"
     ) == 1
 
 
 def test_an_own_survey_gets_groups_and_questions_and_is_opened(db_session, client, director):
-    page = send(client, "/enkater/ny", start="empty", title="Frukostmöten")
+    page = submit_form(client, "/enkater/ny", start="empty", title="Frukostmöten")
     home, (survey,) = page.request.path, queries.list_surveys(db_session)
     assert "behöver minst en länk" in page.words
     assert client.post(f"{home}/steg/oppna").status_code == 422
-    assert "finns redan en grupp" in send(client, f"{home}/grupp/ny/andra", name="personal").words
+    assert (
+        "finns redan en grupp"
+        in submit_form(client, f"{home}/grupp/ny/andra", name="personal").words
+    )
 
-    group = send(client, f"{home}/grupp/ny/andra", name="Arbetsgivare").request.path
+    group = submit_form(client, f"{home}/grupp/ny/andra", name="Arbetsgivare").request.path
     new = f"{group}/fraga/ny"
-    assert "Välj Egna" in send(client, new, text="Mat?", answers="Dålig\nGod").words
-    send(client, new, text="Mat?", scale="own", answers="Dålig\r\n\r\n God ")
-    send(client, new, text="Kommer du igen?", scale="yes", indicator="10")
+    assert "Välj Egna" in submit_form(client, new, text="Mat?", answers="Dålig\nGod").words
+    submit_form(client, new, text="Mat?", scale="own", answers="Dålig\r\n\r\n God ")
+    submit_form(client, new, text="Kommer du igen?", scale="yes", indicator="10")
     food, again = survey.questions
     assert (food.answers, food.positive, again.indicator) == (("Dålig", "God"), 1, 10)
     client.post(f"{group}/ordning", data={"do": f"up:{again.key}"})
@@ -89,20 +97,23 @@ def test_an_own_survey_gets_groups_and_questions_and_is_opened(db_session, clien
     assert "1. Mat? Dålig God" in client.get(f"{group}/prova").words
 
     assert "Remittenter och Styrelse har inga frågor" in client.get(f"{home}/steg/oppna").words
-    assert "Enkäten är öppen" in send(client, f"{home}/steg/oppna").words
-    assert "går inte längre" in send(client, new, text="En till?").words
-    assert (survey.questions, links(survey)) == ([food, again], [(food.group, "")])
+    assert "Enkäten är öppen" in submit_form(client, f"{home}/steg/oppna").words
+    assert "går inte längre" in submit_form(client, new, text="En till?").words
+    assert (survey.questions, list_links(survey)) == ([food, again], [(food.group, "")])
 
 
 def test_a_reworded_question_is_not_called_national_and_can_be_put_back(
     db_session, client, director
 ):
-    link = surveys.drafted(db_session, director)
-    address = f"{survey_page(link)}/grupp/ongoing/fraga/{FIRST.key}"
+    link = surveys.create_draft_survey(db_session, director)
+    address = f"{build_survey_path(link)}/grupp/ongoing/fraga/{FIRST.key}"
     stale = _question_form(client.get(address))
-    assert "Ändrad av förbundet" not in send(client, address).words
+    assert "Ändrad av förbundet" not in submit_form(client, address).words
 
-    assert "Hjälper det? Ändrad av förbundet" in send(client, address, text="Hjälper det?").words
+    assert (
+        "Hjälper det? Ändrad av förbundet"
+        in submit_form(client, address, text="Hjälper det?").words
+    )
     assert client.post(address, data=stale | {"text": "Är det bra?"}).status_code == 409
     client.post(address, data={"do": "national"})
     assert link.survey.questions[0] == FIRST
@@ -118,33 +129,37 @@ def test_a_reworded_question_is_not_called_national_and_can_be_put_back(
 
 @pytest.mark.both_databases
 def test_links_groups_and_the_draft_itself_can_be_removed(db_session, client, director):
-    link = surveys.drafted(db_session, director)
-    survey, home = link.survey, survey_page(link)
-    assert "har redan den länken" in send(client, f"{home}/lank/ny", group="ongoing").words
+    link = surveys.create_draft_survey(db_session, director)
+    survey, home = link.survey, build_survey_path(link)
+    assert "har redan den länken" in submit_form(client, f"{home}/lank/ny", group="ongoing").words
     running = create_initiative(db_session, director)
-    both = send(client, f"{home}/lank/ny", group="staff", name="Boden", initiative_id=running.id)
+    both = submit_form(
+        client, f"{home}/lank/ny", group="staff", name="Boden", initiative_id=running.id
+    )
     assert "antingen en insats eller" in both.words
-    send(client, f"{home}/lank/ny", group="staff", name="Boden", asked="12")
-    assert (links(survey)[1], survey.invitations[1].asked) == (("staff", "Boden"), 12)
+    submit_form(client, f"{home}/lank/ny", group="staff", name="Boden", asked="12")
+    assert (list_links(survey)[1], survey.invitations[1].asked) == (("staff", "Boden"), 12)
 
     assert (
         "pågående har frågor men ingen länk"
-        in client.post(f"{page_of(link)}/ta-bort", follow_redirects=True).words
+        in client.post(f"{build_link_path(link)}/ta-bort", follow_redirects=True).words
     )
     client.post(f"{home}/grupp/staff/andra", data={"do": "remove"})
-    assert (links(survey), len(survey.questions)) == ([], 30)
-    assert send(client, f"{home}/grupp/ny/andra", name="Personal").request.path.endswith("/staff")
-    send(client, f"{home}/grupp/staff/andra", name="Medarbetare", asks_gender="y")
+    assert (list_links(survey), len(survey.questions)) == ([], 30)
+    assert submit_form(client, f"{home}/grupp/ny/andra", name="Personal").request.path.endswith(
+        "/staff"
+    )
+    submit_form(client, f"{home}/grupp/staff/andra", name="Medarbetare", asks_gender="y")
     assert survey.groups["staff"].asks_gender
     with pytest.raises(DomainError, match="group_unasked"):
         services.create_invitation(db_session, actor=director, survey=survey, group="staff")
 
-    send(client, f"{home}/ta-bort")
+    submit_form(client, f"{home}/ta-bort")
     assert client.get(home).status_code == 404
 
 
 def test_what_somebody_else_has_just_removed_is_not_found(db_session, director, link):
-    other = surveys.drafted(db_session, director, 2018)
+    other = surveys.create_draft_survey(db_session, director, 2018)
     counts = {"men": {"sheets": [2], FIRST.key: [0, 0, 0, 0, 1, 1]}}
     bundle = answering.add_bundle(db_session, actor=director, link=link, counts=counts)
     db_session.commit()
@@ -161,11 +176,11 @@ def test_what_somebody_else_has_just_removed_is_not_found(db_session, director, 
 def test_a_national_question_that_is_pasted_from_word_is_still_national(
     db_session, client, director
 ):
-    link = surveys.drafted(db_session, director)
-    address = f"{survey_page(link)}/grupp/ongoing/fraga/{FIRST.key}"
-    points = "\n".join(f"•\t{one}".replace(" ", "\u00a0") for one in FIRST.answers)
+    link = surveys.create_draft_survey(db_session, director)
+    address = f"{build_survey_path(link)}/grupp/ongoing/fraga/{FIRST.key}"
+    points = "\n".join(f"•\t{answer}".replace(" ", "\u00a0") for answer in FIRST.answers)
 
-    page = send(
+    page = submit_form(
         client, address, text=FIRST.text.replace(" ", "\u202f"), scale="own", answers=points
     )
 
@@ -174,28 +189,28 @@ def test_a_national_question_that_is_pasted_from_word_is_still_national(
 
 
 def test_those_who_do_not_know_are_never_counted_as_the_best_answer(db_session, client, director):
-    link = surveys.drafted(db_session, director)
-    address = f"{survey_page(link)}/grupp/staff/fraga/ny"
+    link = surveys.create_draft_survey(db_session, director)
+    address = f"{build_survey_path(link)}/grupp/staff/fraga/ny"
     typed = {"text": "Hur var det?", "scale": "own", "answers": "Dåligt\nBra\nVet ej."}
 
-    assert "”Vet ej.” är varken bra eller dåligt" in send(client, address, **typed).words
-    assert "Den har inget nyckeltal" in send(client, address, positive="0", **typed).words
+    assert "”Vet ej.” är varken bra eller dåligt" in submit_form(client, address, **typed).words
+    assert "Den har inget nyckeltal" in submit_form(client, address, positive="0", **typed).words
 
 
 @pytest.mark.parametrize("answers", ["Ja\nDelvis\nNej", "Mycket bra\nBra\nDåligt\nMycket dåligt"])
 def test_the_best_answer_first_is_refused_unless_it_is_meant(db_session, client, director, answers):
-    address = f"{survey_page(surveys.drafted(db_session, director))}/grupp/staff/fraga/ny"
+    address = f"{build_survey_path(surveys.create_draft_survey(db_session, director))}/grupp/staff/fraga/ny"
     typed = {"text": "Har du ont?", "scale": "own", "answers": answers}
 
-    assert "Ordningen är rätt" in send(client, address, **typed).words
-    assert "Frågan är sparad" in send(client, address, in_order="y", **typed).words
+    assert "Ordningen är rätt" in submit_form(client, address, **typed).words
+    assert "Frågan är sparad" in submit_form(client, address, in_order="y", **typed).words
 
 
 def test_the_key_figure_can_be_corrected_after_the_opening_but_not_the_words(
     db_session, client, director, link
 ):
-    address = f"{survey_page(link)}/grupp/ongoing/fraga/{FIRST.key}"
-    assert address in client.get(f"{survey_page(link)}/grupp/ongoing").text
+    address = f"{build_survey_path(link)}/grupp/ongoing/fraga/{FIRST.key}"
+    assert address in client.get(f"{build_survey_path(link)}/grupp/ongoing").text
 
     form = client.get(address).form() | {"positive": "3"}
     reworded = client.post(address, data=form | {"text": "Annat?", "scale": "often"})
@@ -222,36 +237,40 @@ def test_an_owner_reaches_the_links_of_their_own_initiative_only(
     initiative = create_initiative(db_session, director, owner=user.person)
     for browser, who in ((owner, user), (other, Role.APPLICANT), (board, Role.REGULAR)):
         sign_in(browser, who)
-    link = surveys.drafted(db_session, director, initiative_id=initiative.id)
+    link = surveys.create_draft_survey(db_session, director, initiative_id=initiative.id)
     staff = services.create_invitation(
         db_session, actor=director, survey=link.survey, group="staff"
     )
-    assert owner.get(page_of(link)).status_code == 404
+    assert owner.get(build_link_path(link)).status_code == 404
 
     services.transition_survey(
         db_session, actor=director, survey=link.survey, event=SurveyEvent.OPEN
     )
 
-    assert page_of(link) in owner.get("/oversikt").text
-    assert page_of(link) in owner.get(f"/insatser/{initiative.id}").text
+    assert build_link_path(link) in owner.get("/oversikt").text
+    assert build_link_path(link) in owner.get(f"/insatser/{initiative.id}").text
     target = absolute_url(f"/svara/{link.code}")
-    page = send(owner, page_of(link), asked="24")
+    page = submit_form(owner, build_link_path(link), asked="24")
     assert (link.asked, target in page.words) == (24, True)
     drawn = segno.make(target, error="m").svg_data_uri(scale=10, light="#fff")
     assert page.tree.find(".//main//img").get("src") == drawn
-    assert page_of(link) not in owner.get("/oversikt").text
-    assert send(owner, page_of(link)).status_code == 200
-    assert owner.get(f"{page_of(link)}/blankett.docx").status_code == 200
-    assert owner.get(f"{page_of(link)}/bunt/ny").status_code == 403
-    assert owner.get(page_of(staff)).status_code == other.get(page_of(link)).status_code == 404
-    assert board.get(page_of(link)).status_code == 403
-    for address in (survey_page(link), f"/insatser/{initiative.id}"):
-        assert page_of(link) not in board.get(address).text
+    assert build_link_path(link) not in owner.get("/oversikt").text
+    assert submit_form(owner, build_link_path(link)).status_code == 200
+    assert owner.get(f"{build_link_path(link)}/blankett.docx").status_code == 200
+    assert owner.get(f"{build_link_path(link)}/bunt/ny").status_code == 403
+    assert (
+        owner.get(build_link_path(staff)).status_code
+        == other.get(build_link_path(link)).status_code
+        == 404
+    )
+    assert board.get(build_link_path(link)).status_code == 403
+    for address in (build_survey_path(link), f"/insatser/{initiative.id}"):
+        assert build_link_path(link) not in board.get(address).text
 
 
-def test_the_office_is_told_when_the_last_day_has_passed(client, link):
+def test_office_gets_task_when_last_day_has_passed(client, link):
     link.survey.last_day = date(2017, 2, 14)
 
     assert "Stäng eller förläng enkäten Enkät 2017" in client.get("/oversikt").words
-    assert "tar inte längre emot svar" in client.get(page_of(link)).words
+    assert "tar inte längre emot svar" in client.get(build_link_path(link)).words
     assert client.get(f"/enkater/2016/{link.survey_id}").status_code == 404

@@ -30,7 +30,7 @@ def read_result(session):
 
 
 def test_only_a_ticket_from_this_links_own_page_counts(db_session, director, link, new_client):
-    other, phone = surveys.opened(db_session, director, 2018), new_client()
+    other, phone = surveys.create_open_survey(db_session, director, 2018), new_client()
     foreign = phone.get(f"/svara/{other.code}").value("ticket")
 
     for ticket in ("", "a" * 64, "å", foreign):
@@ -39,13 +39,13 @@ def test_only_a_ticket_from_this_links_own_page_counts(db_session, director, lin
         assert refusal.status_code == 422
     phone.post(f"/svara/{link.code}", data=refusal.form() | ANSWER, without_token=True)
 
-    assert surveys.closed(db_session, director, link).sheets() == 1
+    assert surveys.close_survey(db_session, director, link).sheets() == 1
 
 
 def test_a_link_stops_at_the_offices_ceiling_and_can_be_left_out_after_the_closing(
     db_session, client, director, link, new_client, sign_in
 ):
-    phone, page, address = new_client(), surveys.page_of(link), f"/svara/{link.code}"
+    phone, page, address = new_client(), surveys.build_link_path(link), f"/svara/{link.code}"
     owner = sign_in(new_client(), Role.APPLICANT)
     honest = services.create_invitation(
         db_session, actor=director, survey=link.survey, group="ongoing", name="Bron"
@@ -66,9 +66,9 @@ def test_a_link_stops_at_the_offices_ceiling_and_can_be_left_out_after_the_closi
     full = phone.get(address)
     assert (full.status_code, full.tree.xpath("//form")) == (429, [])
     assert client.post(f"{page}/uteslut", data={"left_out": "yes"}).status_code == 422
-    assert surveys.closed(db_session, director, link).sheets() == 18
+    assert surveys.close_survey(db_session, director, link).sheets() == 18
     assert read_result(db_session) == Share(18, 22)
-    few = client.post(f"{surveys.page_of(honest)}/uteslut", data={"left_out": "yes"})
+    few = client.post(f"{surveys.build_link_path(honest)}/uteslut", data={"left_out": "yes"})
     assert few.status_code == 422
     for expected in (Share(0, 4), Share(18, 22)):
         client.post(f"{page}/uteslut", data=client.get(page).form(f"{page}/uteslut"))
@@ -78,7 +78,7 @@ def test_a_link_stops_at_the_offices_ceiling_and_can_be_left_out_after_the_closi
 
 def test_a_bundle_after_the_closing_does_not_uncover_a_single_answer(db_session, director, link):
     answer_by_service(db_session, link, 1, place=0)
-    surveys.closed(db_session, director, link)
+    surveys.close_survey(db_session, director, link)
     counts = {"women": {"sheets": [10], FIRST.key: [0, 0, 0, 0, 0, 10]}}
 
     bundle = answering.add_bundle(db_session, actor=director, link=link, counts=counts)

@@ -43,44 +43,44 @@ def test_every_krona_of_the_books_is_on_one_row_of_each_part_for_scb(db_session,
     assert ore("personnel efforts rent other_costs") == ore("cost") > 0
     assert ore("state region municipalities unparted other_income") == ore("income")
     assert values["assets"].figure == round(outcome.assets / 100_000)
-    projects = [one.heading for one in queries.build_export(db_session, "finsam", 2016).parts[2:]]
+    projects = [part.heading for part in queries.build_export(db_session, "finsam", 2016).parts[2:]]
     assert projects == sorted({post.activity.name for post in outcome.posts if post.activity}) != []
     assert "Bokföringen går bara till och med 2017-07-31" in client.get(FINSAM).words
 
 
-def test_an_initiative_is_told_by_its_application_and_its_reports(db_session, client, office):
-    found = create_initiative(db_session, office)
-    send_report(db_session, office, found)
+def test_initiative_figures_come_from_application_and_reports(db_session, client, office):
+    initiative = create_initiative(db_session, office)
+    send_report(db_session, office, initiative)
 
     values = queries.build_export(db_session, "finsam", 2017).values
-    told = [values[f"{key}-{found.id}"].figure for key in ("women", "men", "participants", "esf")]
-    assert told == [18, 13, 31, "Ja"]
-    assert "Inte godkänt ännu" in values[f"women-{found.id}"].note
-    assert found.name not in client.get("/aret/2016/export/finsam").words
+    figures = [
+        values[f"{key}-{initiative.id}"].figure for key in ("women", "men", "participants", "esf")
+    ]
+    assert figures == [18, 13, 31, "Ja"]
+    assert "Inte godkänt ännu" in values[f"women-{initiative.id}"].note
+    assert initiative.name not in client.get("/aret/2016/export/finsam").words
     rows = load_workbook(io.BytesIO(client.get(f"{FINSAM}/uppgifter.xlsx").data)).active.values
-    assert (found.name, "Deltagare under året, kvinnor", 18) in [row[:3] for row in rows]
+    assert (initiative.name, "Deltagare under året, kvinnor", 18) in [row[:3] for row in rows]
 
 
 @pytest.mark.both_databases
-def test_a_tick_is_kept_and_falls_when_the_value_changes(
-    db_session, client, new_client, sign_in, office
-):
-    found = create_initiative(db_session, office)
-    send_report(db_session, office, found)
-    tick = f"{FINSAM}/bock/women-{found.id}"
+def test_tick_is_kept_until_value_changes(db_session, client, new_client, sign_in, office):
+    initiative = create_initiative(db_session, office)
+    send_report(db_session, office, initiative)
+    tick = f"{FINSAM}/bock/women-{initiative.id}"
     for _ in range(2):
         assert " 1 av " in post(client, tick, carried="18").words
 
-    own = f"{FINSAM}/varde/women-{found.id}"
-    assert "aldrig mindre än noll" in post(client, own, own="-1").words
-    changed = post(client, own, own="20").words
+    override_url = f"{FINSAM}/varde/women-{initiative.id}"
+    assert "aldrig mindre än noll" in post(client, override_url, own="-1").words
+    changed = post(client, override_url, own="20").words
     assert (" 0 av " in changed, "Ändrat, var 18" in changed, "Klubba har 18" in changed) == (
         True,
     ) * 3
     assert "Värdet har ändrats" in post(client, tick, carried="18").text
     assert " 1 av " in post(client, tick, carried="20").words
     for _ in range(2):
-        assert " 0 av " in post(client, own, own="").words
+        assert " 0 av " in post(client, override_url, own="").words
     assert "Ändrat" not in post(client, tick).words
     assert post(client, f"{FINSAM}/bock/nothing").status_code == 404
     board = new_client()

@@ -18,7 +18,7 @@ from tests.integration.after_the_meeting import world
 __all__ = ["world"]
 
 
-def decide(session, world, day: date) -> None:
+def register_delegated_decision(session, world, day: date) -> None:
     """Let the director decide something on delegation."""
     delegated.register_decision(
         session,
@@ -32,7 +32,7 @@ def decide(session, world, day: date) -> None:
     )
 
 
-def pdf_of(file) -> bytes:
+def fake_pdf(file) -> bytes:
     """Return unique fake PDF bytes for a file."""
     return f"%PDF-1.7\n%{file.sha256}\n%%EOF\n".encode()
 
@@ -50,7 +50,7 @@ def make_pdfs(session, bundles) -> None:
             title=paper.title,
             filename="arkiv.pdf",
             media_type="application/pdf",
-            content=pdf_of(paper.source),
+            content=fake_pdf(paper.source),
             data={
                 "source_sha256": paper.source.sha256,
                 "sealed_by": "Förbundet" if paper.sealed else "",
@@ -66,7 +66,7 @@ def make_pdfs(session, bundles) -> None:
 @pytest.fixture
 def year(db_session, world, clock):
     """2016: a meeting with attested and posted minutes, and a delegated decision."""
-    meeting, version = cycle.attested(db_session, world)
-    decide(db_session, world, date(2016, 11, 20))
+    meeting, version = cycle.create_attested_minutes(db_session, world)
+    register_delegated_decision(db_session, world, date(2016, 11, 20))
     db_session.commit()
     return meeting, version

@@ -27,33 +27,33 @@ from tests.factories import cycle, immediately
 from tests.factories.people import PASSWORD, actor_for
 from tests.integration.site.archive.conftest import make_pdfs
 from tests.support import tampering
-from tests.support.second_factor import code_for, strong
+from tests.support.second_factor import build_signing_credentials, code_for
 
 E = "{https://DILCIS.eu/XML/ERMS}"
-WANTED = CorrectionRequest.of(
+CORRECTION = CorrectionRequest.of(
     "den 31 mars 2017", "den 31 maj 2017", "Slutdagen blev fel när det skrevs."
 )
 PNG = b"\x89PNG\r\n\x1a\n" + b"\0" * 20
 
 
-def correct(session, world, meeting):
+def correct_paragraph(session, world, meeting):
     chair = world.actor(world.chair, Role.CHAIR)
-    number = immediately.the_paragraph(session, meeting).number
+    number = immediately.get_case_paragraph(session, meeting).number
     prepared = corrections.prepare_correction(
-        session, actor=chair, meeting=meeting, number=number, wanted=WANTED
+        session, actor=chair, meeting=meeting, number=number, wanted=CORRECTION
     )
     return corrections.sign_correction(
         session,
         actor=chair,
         meeting=meeting,
         number=number,
-        wanted=WANTED,
+        wanted=CORRECTION,
         sha256=prepared.sha256,
-        strong=strong(session, world.chair, PASSWORD),
+        strong=build_signing_credentials(session, world.chair, PASSWORD),
     )
 
 
-def on_paper(session, world, meeting, version):
+def sign_on_paper(session, world, meeting, version):
     """Register each signer's signature on a scanned page of its own."""
     for number, user in enumerate(cycle.signers(world)):
         signing.register_paper(
@@ -79,17 +79,17 @@ def decide_per_capsulam(session, world):
         considered=True,
     )
     actor = cycle.office(world)
-    asked = per_capsulam.create_question(session, actor=actor, facts=facts)
-    per_capsulam.send_question(session, actor=actor, decision_id=asked.id, nobody_recused=True)
+    decision = per_capsulam.create_question(session, actor=actor, facts=facts)
+    per_capsulam.send_question(session, actor=actor, decision_id=decision.id, nobody_recused=True)
     users = {user.person_id: user for user in world.board_users} | {
         world.chair.person_id: world.chair
     }
-    for voter in asked.voters:
+    for voter in decision.voters:
         user = users[voter.person_id]
         per_capsulam.record_answer(
             session,
             actor=actor_for(user),
-            decision_id=asked.id,
+            decision_id=decision.id,
             form=FormAnswer.YES,
             matter=MatterAnswer.YES,
             password=PASSWORD,
@@ -99,10 +99,10 @@ def decide_per_capsulam(session, world):
 
 @pytest.fixture
 def year(db_session, world):
-    meeting, _ = immediately.attested(db_session, world)
+    meeting, _ = immediately.create_attested_paragraph(db_session, world)
     version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
-    on_paper(db_session, world, meeting, version)
-    correct(db_session, world, meeting)
+    sign_on_paper(db_session, world, meeting, version)
+    correct_paragraph(db_session, world, meeting)
     decide_per_capsulam(db_session, world)
     db_session.commit()
     make_pdfs(db_session, list_bundles(db_session, 2016))
@@ -110,16 +110,16 @@ def year(db_session, world):
 
 
 @pytest.mark.slow
-def test_everything_that_can_be_is_in_the_package(db_session, year, tmp_path):
-    made = services.export_package(db_session, year=2016, out=tmp_path)
+def test_package_contains_every_kind_of_document(db_session, year, tmp_path):
+    exported = services.export_package(db_session, year=2016, out=tmp_path)
 
-    assert services.verify_package(made.path) == []
-    held, question = made.package.aggregations
-    kinds = [str(one.kind) for one in held.records]
+    assert services.verify_package(exported.path) == []
+    meeting_aggregation, per_capsulam_aggregation = exported.package.aggregations
+    kinds = [str(record.kind) for record in meeting_aggregation.records]
     assert kinds[:3] == ["Protokoll", "Omedelbart justerad paragraf", "Rättelse"]
     assert set(kinds[3:]) == {"Bevis om anslag"}
     assert len(kinds) >= 5  # a notice of the §, and one of the minutes
-    names = [file.path.rpartition("/")[2] for file in held.records[0].files]
+    names = [file.path.rpartition("/")[2] for file in meeting_aggregation.records[0].files]
     assert names == [
         "arkivexemplar.pdf",
         "original.docx",
@@ -128,22 +128,27 @@ def test_everything_that_can_be_is_in_the_package(db_session, year, tmp_path):
         "skannad-sida-2.png",
         "skannad-sida-3.png",
     ]
-    assert (held.records[0].e_signed, held.records[1].e_signed) == (False, True)
-    assert question.records[0].title.startswith("Per capsulam 1/2016: Medfinansiering")
-    root = etree.parse(str(made.path / "metadata/descriptive/erms.xml")).getroot()
+    assert (meeting_aggregation.records[0].e_signed, meeting_aggregation.records[1].e_signed) == (
+        False,
+        True,
+    )
+    assert per_capsulam_aggregation.records[0].title.startswith(
+        "Per capsulam 1/2016: Medfinansiering"
+    )
+    root = etree.parse(str(exported.path / "metadata/descriptive/erms.xml")).getroot()
     [relation] = root.iter(f"{E}relation")
-    alone = held.records[1]
-    assert relation.text in {alone.identifier, held.records[0].identifier}
+    immediate_record = meeting_aggregation.records[1]
+    assert relation.text in {immediate_record.identifier, meeting_aggregation.records[0].identifier}
     assert "Stod: den 31 mars 2017" in [note.text for note in root.iter(f"{E}note")]
-    assert "Beslut per capsulam" in (made.path / "index.html").read_text()
+    assert "Beslut per capsulam" in (exported.path / "index.html").read_text()
 
 
-def test_what_belongs_to_another_year_is_not_there(db_session, year):
+def test_other_years_documents_are_excluded(db_session, year):
     assert list_bundles(db_session, 2017) == []
 
 
-def test_an_outside_signature_goes_with_what_it_signs(db_session, world):
-    _, version = cycle.frozen(db_session, world)
+def test_external_signature_files_are_archived_with_the_minutes(db_session, world):
+    _, version = cycle.create_frozen_minutes(db_session, world)
     for number, user in enumerate(cycle.signers(world)):
         evidence = files.store(
             db_session,
@@ -177,10 +182,8 @@ def test_an_outside_signature_goes_with_what_it_signs(db_session, world):
     ]
 
 
-def test_minutes_attested_before_there_were_documents_with_signatures_get_one(
-    db_session, world, monkeypatch
-):
-    _, version = cycle.attested(db_session, world)
+def test_missing_signed_document_is_generated_for_old_minutes(db_session, world, monkeypatch):
+    _, version = cycle.create_attested_minutes(db_session, world)
     db_session.commit()
     tampering.execute(db_session, "DELETE FROM attested_document")
     [bundle] = list_bundles(db_session, 2016)
@@ -195,11 +198,11 @@ def test_minutes_attested_before_there_were_documents_with_signatures_get_one(
 
 
 def test_a_correction_is_dated_by_the_swedish_day(db_session, world, clock):
-    meeting, _ = immediately.attested(db_session, world)
+    meeting, _ = immediately.create_attested_paragraph(db_session, world)
     clock.stop(datetime(2016, 11, 21, 23, 30, tzinfo=UTC))
-    correct(db_session, world, meeting)
+    correct_paragraph(db_session, world, meeting)
 
     [bundle] = list_bundles(db_session, 2016)
 
-    days = [one.decided_on for one in bundle.papers if one.title == "Rättelse 1"]
+    days = [paper.decided_on for paper in bundle.papers if paper.title == "Rättelse 1"]
     assert days == [date(2016, 11, 22)]

@@ -33,12 +33,12 @@ def ready(db_session, year):
 
 
 def export(session, out, **values):
-    made = services.export_package(session, year=2016, out=out, **values)
+    exported = services.export_package(session, year=2016, out=out, **values)
     session.commit()
-    return made
+    return exported
 
 
-def files_of(root: Path) -> dict[str, bytes]:
+def read_package_files(root: Path) -> dict[str, bytes]:
     return {
         str(path.relative_to(root)): path.read_bytes()
         for path in sorted(root.rglob("*"))
@@ -57,11 +57,11 @@ def whole_mets(tmp_path_factory):
 
 def test_the_package_has_the_folders_of_a_sip_and_every_document(ready, year, tmp_path):
     _, version = year
-    made = export(ready, tmp_path)
+    exported = export(ready, tmp_path)
 
-    held = files_of(made.path)
+    contents = read_package_files(exported.path)
     meeting = "representations/rep1/data/2016-11/2016-11-18-styrelsen"
-    assert {name for name in held if not name.startswith("representations/rep1/data")} == {
+    assert {name for name in contents if not name.startswith("representations/rep1/data")} == {
         "METS.xml",
         "documentation/om-paketet.txt",
         "index.css",
@@ -71,75 +71,76 @@ def test_the_package_has_the_folders_of_a_sip_and_every_document(ready, year, tm
         "schemas/erms.xsd",
         "schemas/mets.rng",
     }
-    assert hashlib.sha256(held[f"{meeting}/01-protokoll/original.docx"]).hexdigest() == (
+    assert hashlib.sha256(contents[f"{meeting}/01-protokoll/original.docx"]).hexdigest() == (
         version.sha256
     )
-    assert f"{meeting}/01-protokoll/med-underskrifter.docx" in held
-    assert held[f"{meeting}/01-protokoll/arkivexemplar.pdf"].startswith(b"%PDF")
-    assert f"{meeting}/02-bevis-om-anslag/arkivexemplar.pdf" in held
+    assert f"{meeting}/01-protokoll/med-underskrifter.docx" in contents
+    assert contents[f"{meeting}/01-protokoll/arkivexemplar.pdf"].startswith(b"%PDF")
+    assert f"{meeting}/02-bevis-om-anslag/arkivexemplar.pdf" in contents
     decision = "representations/rep1/data/2016-11/2016-11-20-delegationsbeslut-1-2016"
-    assert f"{decision}/01-beslut-utanfor-sammantrade/arkivexemplar.pdf" in held
-    assert made.package.missing == ()
+    assert f"{decision}/01-beslut-utanfor-sammantrade/arkivexemplar.pdf" in contents
+    assert exported.package.missing == ()
 
 
-def test_the_package_follows_its_own_schemas_and_the_whole_ones(ready, tmp_path, whole_mets):
-    made = export(ready, tmp_path)
+def test_package_validates_against_bundled_and_full_mets_schemas(ready, tmp_path, whole_mets):
+    exported = export(ready, tmp_path)
 
-    assert services.verify_package(made.path) == []
+    assert services.verify_package(exported.path) == []
     for name in ("METS.xml", "representations/rep1/METS.xml"):
-        document = etree.parse(str(made.path / name))
+        document = etree.parse(str(exported.path / name))
         whole_mets.validate(document)
         assert [str(fault) for fault in whole_mets.error_log] == []
 
 
-def test_mets_holds_what_e_ark_demands_of_a_sip(ready, tmp_path):
+def test_mets_meets_e_ark_sip_requirements(ready, tmp_path):
     """The requirements that the package can break without breaking a grammar."""
-    made = export(ready, tmp_path)
-    root = etree.parse(str(made.path / "METS.xml")).getroot()
+    exported = export(ready, tmp_path)
+    root = etree.parse(str(exported.path / "METS.xml")).getroot()
 
-    assert root.get("OBJID") == made.path.name  # CSIP1
-    ids = [one.get("ID") for one in root.iter() if one.get("ID")]
+    assert root.get("OBJID") == exported.path.name  # CSIP1
+    ids = [element.get("ID") for element in root.iter() if element.get("ID")]
     assert len(ids) == len(set(ids))
-    groups = {one.get("ID") for one in root.iter(f"{M}fileGrp")}
-    pointed = {one.get("FILEID") for one in root.iter(f"{M}fptr")}
+    groups = {element.get("ID") for element in root.iter(f"{M}fileGrp")}
+    pointed = {element.get("FILEID") for element in root.iter(f"{M}fptr")}
     [pointer] = root.iter(f"{M}mptr")
     titles = {pointer.get("{http://www.w3.org/1999/xlink}title")}
     assert pointed | titles == groups  # CSIP108, 116, 118
     href = pointer.get("{http://www.w3.org/1999/xlink}href")
-    assert (made.path / href).is_file()  # CSIP110
-    [metadata] = [one for one in root.iter(f"{M}div") if one.get("LABEL") == "Metadata"]
+    assert (exported.path / href).is_file()  # CSIP110
+    [metadata] = [element for element in root.iter(f"{M}div") if element.get("LABEL") == "Metadata"]
     assert metadata.get("DMDID") == root.find(f"{M}dmdSec").get("ID")  # CSIP92
-    agents = {(one.get("ROLE"), one.get("TYPE")) for one in root.iter(f"{M}agent")}
+    agents = {(element.get("ROLE"), element.get("TYPE")) for element in root.iter(f"{M}agent")}
     assert ("CREATOR", "OTHER") in agents  # CSIP11-13
     assert ("ARCHIVIST", "ORGANIZATION") in agents
 
 
-def test_the_metadata_tells_who_signed_when_and_how_long_one_may_appeal(ready, year, tmp_path):
+def test_metadata_has_signers_signing_dates_and_appeal_period(ready, year, tmp_path):
     meeting, version = year
-    made = export(ready, tmp_path)
-    root = etree.parse(str(made.path / "metadata/descriptive/erms.xml")).getroot()
+    exported = export(ready, tmp_path)
+    root = etree.parse(str(exported.path / "metadata/descriptive/erms.xml")).getroot()
 
     aggregation = root.find(f"{E}aggregations/{E}aggregation")
     assert aggregation.findtext(f"{E}extraId") == meeting.case.number
     minutes, proof = aggregation.findall(f"{E}record")
     assert minutes.findtext(f"{E}extraId") == version.sha256
     signers = [
-        (one.get("agentType"), one.findtext(f"{E}role")) for one in minutes.find(f"{E}agents")
+        (element.get("agentType"), element.findtext(f"{E}role"))
+        for element in minutes.find(f"{E}agents")
     ]
     assert signers == [
         ("main_signatory", "ordförande"),
         ("other_signatory", "sekreterare"),
         ("other_signatory", "justerare"),
     ]
-    days = [one.text for one in minutes.iter(f"{E}actionDate")]
+    days = [element.text for element in minutes.iter(f"{E}actionDate")]
     assert days == ["2016-11-21T00:00:00"] * 3
     assert minutes.find(f"{E}eSignatures/{E}eSignature").get("present") == "true"
-    period = {one.get("dateType"): one.text for one in proof.iter(f"{E}actionDate")}
+    period = {element.get("dateType"): element.text for element in proof.iter(f"{E}actionDate")}
     assert period == {"start": "2016-11-21T00:00:00", "end": "2016-12-12T00:00:00"}
     assert any("Val av" in note.text for note in minutes.iter(f"{E}note"))
 
 
-def test_a_confidentiality_mark_is_told(ready, year, tmp_path):
+def test_confidentiality_mark_is_in_metadata_and_index(ready, year, tmp_path):
     meeting, _ = year
     case = ready.get(Case, meeting.case_id)
     case.confidentiality_provision = "OSL 26 kap. 1 §"
@@ -147,23 +148,23 @@ def test_a_confidentiality_mark_is_told(ready, year, tmp_path):
     case.confidentiality_marked_on = meeting.held_on
     ready.commit()
 
-    made = export(ready, tmp_path)
+    exported = export(ready, tmp_path)
 
-    root = etree.parse(str(made.path / "metadata/descriptive/erms.xml")).getroot()
-    marks = [one.findtext(f"{E}regulation") for one in root.iter(f"{E}restriction")]
+    root = etree.parse(str(exported.path / "metadata/descriptive/erms.xml")).getroot()
+    marks = [restriction.findtext(f"{E}regulation") for restriction in root.iter(f"{E}restriction")]
     assert marks == ["OSL 26 kap. 1 §"] * 3  # the meeting and its two documents
-    assert "Sekretess: OSL 26 kap. 1 §" in (made.path / "index.html").read_text()
+    assert "Sekretess: OSL 26 kap. 1 §" in (exported.path / "index.html").read_text()
 
 
-def test_two_exports_differ_only_in_the_moment(ready, tmp_path, clock):
+def test_two_exports_differ_only_in_their_timestamp(ready, tmp_path, clock):
     clock.move(hours=1)
     first = export(ready, tmp_path / "a")
     clock.move(days=1)
     second = export(ready, tmp_path / "b")
 
-    one, two = files_of(first.path), files_of(second.path)
-    assert set(one) == set(two)
-    differing = {name for name in one if one[name] != two[name]}
+    first_files, second_files = read_package_files(first.path), read_package_files(second.path)
+    assert set(first_files) == set(second_files)
+    differing = {name for name in first_files if first_files[name] != second_files[name]}
     assert differing == {
         "METS.xml",
         "index.html",
@@ -172,22 +173,22 @@ def test_two_exports_differ_only_in_the_moment(ready, tmp_path, clock):
     }
     old, new = first.package.moment.encode(), second.package.moment.encode()
     erms = "metadata/descriptive/erms.xml"
-    assert one[erms].replace(old, new) == two[erms]
+    assert first_files[erms].replace(old, new) == second_files[erms]
     assert (
-        one["representations/rep1/METS.xml"].replace(old, new)
-        == (two["representations/rep1/METS.xml"])
+        first_files["representations/rep1/METS.xml"].replace(old, new)
+        == (second_files["representations/rep1/METS.xml"])
     )
 
 
-def test_exporting_again_takes_the_place_of_the_earlier_package(ready, tmp_path):
+def test_exporting_again_replaces_the_earlier_package(ready, tmp_path):
     first = export(ready, tmp_path)
-    before = files_of(first.path)
+    before = read_package_files(first.path)
     (first.path / "METS.xml").write_text("skräp")
 
     second = export(ready, tmp_path)
 
     assert second.path == first.path
-    assert files_of(second.path) == before
+    assert read_package_files(second.path) == before
     assert sorted(path.name for path in tmp_path.iterdir()) == [
         first.path.name,
         first.checksums.name,
@@ -195,16 +196,20 @@ def test_exporting_again_takes_the_place_of_the_earlier_package(ready, tmp_path)
 
 
 def test_the_checksums_are_those_of_sha256sum(ready, tmp_path):
-    made = export(ready, tmp_path)
+    exported = export(ready, tmp_path)
 
-    lines = dict(reversed(line.split("  ", 1)) for line in made.checksums.read_text().splitlines())
+    lines = dict(
+        reversed(line.split("  ", 1)) for line in exported.checksums.read_text().splitlines()
+    )
 
-    assert set(lines) == {f"{made.path.name}/{name}" for name in files_of(made.path)}
+    assert set(lines) == {
+        f"{exported.path.name}/{name}" for name in read_package_files(exported.path)
+    }
     for name, digest in lines.items():
         assert hashlib.sha256((tmp_path / name).read_bytes()).hexdigest() == digest
 
 
-def test_what_lacks_its_pdf_is_told_and_refused(db_session, year, tmp_path):
+def test_export_is_refused_and_names_documents_without_pdf(db_session, year, tmp_path):
     with pytest.raises(DomainError) as caught:
         export(db_session, tmp_path)
 
@@ -214,13 +219,13 @@ def test_what_lacks_its_pdf_is_told_and_refused(db_session, year, tmp_path):
 
 
 def test_an_incomplete_package_says_so_in_its_name_and_everywhere(db_session, year, tmp_path):
-    made = export(db_session, tmp_path, incomplete=True)
+    exported = export(db_session, tmp_path, incomplete=True)
 
-    assert made.path.name.endswith("-ofullstandigt")
-    assert services.verify_package(made.path) == []
-    assert "Paketet är ofullständigt" in (made.path / "index.html").read_text()
-    assert "OFULLSTÄNDIGT" in (made.path / "documentation/om-paketet.txt").read_text()
-    root = etree.parse(str(made.path / "metadata/descriptive/erms.xml")).getroot()
+    assert exported.path.name.endswith("-ofullstandigt")
+    assert services.verify_package(exported.path) == []
+    assert "Paketet är ofullständigt" in (exported.path / "index.html").read_text()
+    assert "OFULLSTÄNDIGT" in (exported.path / "documentation/om-paketet.txt").read_text()
+    root = etree.parse(str(exported.path / "metadata/descriptive/erms.xml")).getroot()
     assert root.find(f".//{E}maintenanceAgency/{E}note") is not None
 
 
@@ -230,15 +235,15 @@ def test_a_year_without_documents_has_no_package(db_session, world, tmp_path):
 
 
 def test_a_folder_that_is_no_package_is_left_alone(ready, tmp_path):
-    made = export(ready, tmp_path)
-    shutil.rmtree(made.path)
-    made.path.mkdir()
-    (made.path / "mina anteckningar.txt").write_text("viktigt")
+    exported = export(ready, tmp_path)
+    shutil.rmtree(exported.path)
+    exported.path.mkdir()
+    (exported.path / "mina anteckningar.txt").write_text("viktigt")
 
     with pytest.raises(DomainError, match=r"archive\.not_ours"):
         export(ready, tmp_path)
 
-    assert (made.path / "mina anteckningar.txt").read_text() == "viktigt"
+    assert (exported.path / "mina anteckningar.txt").read_text() == "viktigt"
 
 
 def test_a_package_that_breaks_its_schema_is_not_kept(ready, tmp_path, monkeypatch):
@@ -264,7 +269,7 @@ def test_a_changed_stored_file_stops_the_export(ready, year, tmp_path):
 HARM = {
     "a byte": (lambda root: _append(root / "index.html"), "index.html har en annan storlek"),
     "another byte": (
-        lambda root: _swap(root / "index.css"),
+        lambda root: _flip_bit(root / "index.css"),
         "index.css har en annan kontrollsumma",
     ),
     "a file gone": (lambda root: (root / "index.css").unlink(), "index.css saknas i paketet"),
@@ -293,7 +298,7 @@ def _append(path):
     path.write_bytes(path.read_bytes() + b"x")
 
 
-def _swap(path):
+def _flip_bit(path):
     content = bytearray(path.read_bytes())
     content[-2] ^= 1
     path.write_bytes(content)
@@ -304,37 +309,37 @@ def _replace(path, old, new):
 
 
 @pytest.mark.parametrize("harm", HARM)
-def test_a_package_that_was_harmed_says_where(ready, tmp_path, harm):
-    made = export(ready, tmp_path)
-    change, words = HARM[harm]
-    change(made.path)
+def test_verification_names_the_damage_in_a_package(ready, tmp_path, harm):
+    exported = export(ready, tmp_path)
+    change, expected_fault = HARM[harm]
+    change(exported.path)
 
-    assert any(words in fault for fault in services.verify_package(made.path))
+    assert any(expected_fault in fault for fault in services.verify_package(exported.path))
 
 
-def test_the_index_is_a_page_that_reads_from_disk(ready, year, tmp_path):
-    made = export(ready, tmp_path)
-    page = (made.path / "index.html").read_text()
+def test_index_page_works_offline(ready, year, tmp_path):
+    exported = export(ready, tmp_path)
+    page = (exported.path / "index.html").read_text()
 
-    assert page_lint.problems(page, resolves=lambda *_: True) == []
+    assert page_lint.list_problems(page, resolves=lambda *_: True) == []
     for href in etree.HTML(page).xpath("//a/@href"):
-        assert href.startswith("#") or (made.path / href).is_file(), href
+        assert href.startswith("#") or (exported.path / href).is_file(), href
     assert "http" not in page
     assert '<h2 id="m11">November 2016</h2>' in page
 
 
-def test_the_command_exports_notes_and_verifies(app, ready, year, tmp_path):
+def test_command_exports_logs_and_verifies(app, ready, year, tmp_path):
     run = app.test_cli_runner().invoke
 
-    done = run(args=["archive", "export", "2016", "--out", str(tmp_path)])
+    export_run = run(args=["archive", "export", "2016", "--out", str(tmp_path)])
 
-    assert done.exit_code == 0, done.output
-    assert "3 handlingar i " in done.output
-    [path] = [one for one in tmp_path.iterdir() if one.is_dir()]
-    checked = run(args=["archive", "verify", str(path)])
-    assert checked.exit_code == 0
-    assert "Paketet följer sina scheman" in checked.output
-    assert run(args=["archive", "verify", str(tmp_path)]).output == checked.output
+    assert export_run.exit_code == 0, export_run.output
+    assert "3 handlingar i " in export_run.output
+    [path] = [child for child in tmp_path.iterdir() if child.is_dir()]
+    verify_run = run(args=["archive", "verify", str(path)])
+    assert verify_run.exit_code == 0
+    assert "Paketet följer sina scheman" in verify_run.output
+    assert run(args=["archive", "verify", str(tmp_path)]).output == verify_run.output
     (path / "index.html").unlink()
     assert run(args=["archive", "verify", str(path)]).exit_code == 1
     entry = ready.scalars(
@@ -346,27 +351,29 @@ def test_the_command_exports_notes_and_verifies(app, ready, year, tmp_path):
     assert run(args=["archive", "export", "1999", "--out", str(tmp_path)]).exit_code == 1
 
 
-def test_the_command_tells_of_a_pdf_that_cannot_be_made(app, db_session, year, tmp_path):
+def test_command_reports_a_pdf_that_cannot_be_generated(app, db_session, year, tmp_path):
     before, os.environ["PATH"] = os.environ["PATH"], ""  # no LibreOffice
     try:
-        done = app.test_cli_runner().invoke(
+        export_run = app.test_cli_runner().invoke(
             args=["archive", "export", "2016", "--out", str(tmp_path), "--incomplete"]
         )
     finally:
         os.environ["PATH"] = before
 
-    assert done.exit_code == 0, done.output
-    assert "saknar arkivexemplar" in done.output
+    assert export_run.exit_code == 0, export_run.output
+    assert "saknar arkivexemplar" in export_run.output
 
 
 @pytest.mark.libreoffice
 @pytest.mark.slow
-def test_the_command_makes_the_pdfs_that_nobody_has_made(app, db_session, year, tmp_path):
-    done = app.test_cli_runner().invoke(args=["archive", "export", "2016", "--out", str(tmp_path)])
+def test_command_generates_missing_pdfs(app, db_session, year, tmp_path):
+    export_run = app.test_cli_runner().invoke(
+        args=["archive", "export", "2016", "--out", str(tmp_path)]
+    )
 
-    assert done.exit_code == 0, done.output
-    assert "Gjorde 3 arkivexemplar." in done.output
-    [path] = [one for one in tmp_path.iterdir() if one.is_dir()]
+    assert export_run.exit_code == 0, export_run.output
+    assert "Gjorde 3 arkivexemplar." in export_run.output
+    [path] = [child for child in tmp_path.iterdir() if child.is_dir()]
     assert services.verify_package(path) == []
     [minutes] = path.glob("representations/rep1/data/*/*/01-protokoll/arkivexemplar.pdf")
     assert check_seal(minutes.read_bytes()).valid

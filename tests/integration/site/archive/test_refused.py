@@ -60,7 +60,7 @@ REFUSED = {
 }
 
 
-def refused(session, statement, **values):
+def is_refused(session, statement, **values):
     """Say whether the database refuses the statement; nothing of it stays."""
     try:
         changed = session.execute(text(statement), values).rowcount
@@ -75,87 +75,91 @@ def refused(session, statement, **values):
 
 
 @pytest.fixture
-def held(db_session, year):
+def attested_session(db_session, year):
     """Attested and posted minutes and a delegated decision, committed."""
     db_session.commit()
     return db_session
 
 
-def test_what_plain_sql_may_not_do_is_refused(held):
+def test_database_refuses_forbidden_raw_sql(attested_session):
     """Rules ATT, NUM, UNL, K19, K20, O4, O7 and F17/K16, each past the services."""
-    let_through = [name for name, statement in REFUSED.items() if not refused(held, statement)]
+    let_through = [
+        name for name, statement in REFUSED.items() if not is_refused(attested_session, statement)
+    ]
 
     assert let_through == []
 
 
-def insert_copy(session, table, **changed):
+def is_copy_refused(session, table, **changed):
     """Say whether inserting a copy of a table's first row, with changes, is refused."""
-    columns = [one["name"] for one in inspect(session.connection()).get_columns(table)]
+    columns = [column["name"] for column in inspect(session.connection()).get_columns(table)]
     columns.remove("id")
     values = [f":{name}" if name in changed else name for name in columns]
     first = session.scalar(text(f"SELECT min(id) FROM {table}"))
     statement = COPY.format(table=table, columns=", ".join(columns), values=", ".join(values))
-    return refused(session, statement, id=first, **changed)
+    return is_refused(session, statement, id=first, **changed)
 
 
-def test_rule_att_no_signature_is_added_past_the_rule(held, world):
+def test_rule_att_database_refuses_invalid_signatures(attested_session, world):
     """Twice, by somebody who is not to sign, on other bytes, on paper without a scan."""
-    outsider = held.scalars(
+    outsider = attested_session.scalars(
         select(Person.id).where(Person.id == world.board_users[5].person_id)
     ).one()
-    version = held.scalars(select(MinutesVersion)).one().id
+    version = attested_session.scalars(select(MinutesVersion)).one().id
 
-    assert insert_copy(held, "attestation")
-    assert insert_copy(held, "attestation", person_id=outsider)
-    assert insert_copy(held, "attestation", person_id=outsider, sha256="0" * 64)
-    assert insert_copy(held, "attestation", minutes_version_id=version + 1)
-    assert insert_copy(held, "attestation", method="on_paper")
-    assert insert_copy(held, "signer")
+    assert is_copy_refused(attested_session, "attestation")
+    assert is_copy_refused(attested_session, "attestation", person_id=outsider)
+    assert is_copy_refused(attested_session, "attestation", person_id=outsider, sha256="0" * 64)
+    assert is_copy_refused(attested_session, "attestation", minutes_version_id=version + 1)
+    assert is_copy_refused(attested_session, "attestation", method="on_paper")
+    assert is_copy_refused(attested_session, "signer")
 
 
-def test_rule_att_on_other_bytes_the_database_says_no(db_session, world):
-    _, version = cycle.frozen(db_session, world)
+def test_rule_att_database_refuses_a_signature_on_other_bytes(db_session, world):
+    _, version = cycle.create_frozen_minutes(db_session, world)
     cycle.sign(db_session, version.meeting, version, world.chair)
     waiting = world.director.person_id
     db_session.commit()
 
-    assert insert_copy(db_session, "attestation", person_id=waiting, sha256="0" * 64)
-    assert not insert_copy(db_session, "attestation", person_id=waiting)
+    assert is_copy_refused(db_session, "attestation", person_id=waiting, sha256="0" * 64)
+    assert not is_copy_refused(db_session, "attestation", person_id=waiting)
 
 
-def test_rule_num_the_same_number_twice_is_refused(held):
-    assert insert_copy(held, "paragraph")
+def test_rule_num_the_same_number_twice_is_refused(attested_session):
+    assert is_copy_refused(attested_session, "paragraph")
 
 
-def test_rule_unl_only_one_version_holds(held):
-    assert insert_copy(held, "minutes_version", number=2)
-    assert insert_copy(held, "minutes_version")
+def test_rule_unl_only_one_version_holds(attested_session):
+    assert is_copy_refused(attested_session, "minutes_version", number=2)
+    assert is_copy_refused(attested_session, "minutes_version")
 
 
 def test_rule_unl_a_voided_version_stays_voided(db_session, world):
     from app.meetings.minutes import services as minutes
 
-    meeting, _ = cycle.frozen(db_session, world)
+    meeting, _ = cycle.create_frozen_minutes(db_session, world)
     minutes.unlock_minutes(
         db_session, actor=cycle.office(world), meeting=meeting, reason="Fel namn"
     )
     db_session.commit()
 
-    assert refused(db_session, "UPDATE minutes_version SET voided_at = NULL, void_reason = ''")
-    assert refused(db_session, "UPDATE minutes_version SET void_reason = 'annat'")
+    assert is_refused(db_session, "UPDATE minutes_version SET voided_at = NULL, void_reason = ''")
+    assert is_refused(db_session, "UPDATE minutes_version SET void_reason = 'annat'")
 
 
-def test_rule_k20_no_notice_with_too_short_an_appeal_period_is_added(held):
-    assert insert_copy(held, "posting", last_day="2016-12-01", take_down_on="2016-12-02")
-    assert insert_copy(held, "posting")  # two on the same board
+def test_rule_k20_no_notice_with_too_short_an_appeal_period_is_added(attested_session):
+    assert is_copy_refused(
+        attested_session, "posting", last_day="2016-12-01", take_down_on="2016-12-02"
+    )
+    assert is_copy_refused(attested_session, "posting")  # two on the same board
 
 
 @pytest.mark.parametrize("table", sorted(SEALED_TABLES))
 def test_every_append_only_table_has_its_triggers(db_session, table, database_kind):
-    name = "SELECT name FROM sqlite_master WHERE type = 'trigger'"
+    query = "SELECT name FROM sqlite_master WHERE type = 'trigger'"
     if database_kind == "postgresql":
-        name = "SELECT tgname FROM pg_trigger WHERE NOT tgisinternal"
-    found = set(db_session.scalars(text(name)))
+        query = "SELECT tgname FROM pg_trigger WHERE NOT tgisinternal"
+    trigger_names = set(db_session.scalars(text(query)))
 
-    assert {f"{table}_no_delete", f"{table}_no_update"} <= found
+    assert {f"{table}_no_delete", f"{table}_no_update"} <= trigger_names
     assert SEALED_TABLES[table][0].c.id.primary_key  # a seal covers rows by their growing id

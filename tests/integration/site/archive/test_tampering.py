@@ -22,9 +22,9 @@ from tests.support import tampering
 
 
 @pytest.fixture
-def held(db_session, world):
+def attested_session(db_session, world):
     """Minutes that everybody has signed, put up on the board; returns the session."""
-    cycle.attested(db_session, world)
+    cycle.create_attested_minutes(db_session, world)
     db_session.commit()
     return db_session
 
@@ -38,21 +38,21 @@ class Attack:
     sealed_only: bool = False  # found by the chain alone
 
 
-def byte_of_the_minutes(session: Session) -> str:
+def change_minutes_byte(session: Session) -> str:
     version = session.scalars(select(MinutesVersion)).one()
     tampering.change_a_byte(version.sha256)
     return f"minutes_version {version.id}"
 
 
-def byte_of_any_file(session: Session) -> str:
+def change_file_byte(session: Session) -> str:
     file = session.scalars(select(FileVersion).order_by(FileVersion.id)).first()
     tampering.change_a_byte(file.sha256)
     return f"file_version {file.id}"
 
 
-def file_gone(session: Session) -> str:
+def delete_stored_file(session: Session) -> str:
     file = session.scalars(select(FileVersion).order_by(FileVersion.id)).first()
-    tampering.stored(file.sha256).unlink()
+    tampering.get_stored_path(file.sha256).unlink()
     return f"file_version {file.id}"
 
 
@@ -68,13 +68,13 @@ def sql(table: str, statement: str, model: type, where: str = "") -> Callable[[S
     return change
 
 
-def notice_with_another_id(session: Session) -> str:
+def change_posting_id(session: Session) -> str:
     """Give a notice an id that the log does not know."""
     sql("posting", "UPDATE posting SET id = 999", Posting)(session)
     return "posting 999"
 
 
-def other_bytes_under_the_signature(session: Session) -> str:
+def replace_signed_bytes(session: Session) -> str:
     """Put other bytes in place of the signed ones, on disk and in every row but the log."""
     version = session.scalars(select(MinutesVersion)).one()
     number, file_id = version.id, version.file_version_id
@@ -87,7 +87,7 @@ def other_bytes_under_the_signature(session: Session) -> str:
     return f"minutes_version {number}"
 
 
-def signature_gone_with_its_log_row(session: Session) -> str:
+def delete_signature_and_log_entry(session: Session) -> str:
     row = session.scalars(select(Attestation).order_by(Attestation.id.desc())).first()
     version_id = row.minutes_version_id
     tampering.execute(session, "DELETE FROM attestation WHERE id = :id", id=row.id)
@@ -101,9 +101,9 @@ def signature_gone_with_its_log_row(session: Session) -> str:
 
 
 ATTACKS = {
-    "a byte of the minutes": Attack(byte_of_the_minutes, "inte längre den som undertecknades"),
-    "a byte of a stored document": Attack(byte_of_any_file, "har ändrats på disken"),
-    "a stored document": Attack(file_gone, "finns inte på disken"),
+    "a byte of the minutes": Attack(change_minutes_byte, "inte längre den som undertecknades"),
+    "a byte of a stored document": Attack(change_file_byte, "har ändrats på disken"),
+    "a stored document": Attack(delete_stored_file, "finns inte på disken"),
     "a row of the log": Attack(
         sql("audit_entry", "UPDATE audit_entry SET sentence = 'annat'", AuditEntry),
         "är ändrad sedan kontrollsumman beräknades",
@@ -133,10 +133,10 @@ ATTACKS = {
         "gäller en annan fil än protokollet",
     ),
     "a signature taken away": Attack(
-        signature_gone_with_its_log_row, "är justerat, men 1 underskrift saknas"
+        delete_signature_and_log_entry, "är justerat, men 1 underskrift saknas"
     ),
     "other bytes in every row": Attack(
-        other_bytes_under_the_signature, "annan kontrollsumma än den som loggen har"
+        replace_signed_bytes, "annan kontrollsumma än den som loggen har"
     ),
     "a posting date": Attack(
         sql("posting", "UPDATE posting SET posted_on = '2016-11-22'", Posting),
@@ -167,7 +167,7 @@ ATTACKS = {
         ),
         "är justerat, men dess version är upphävd",
     ),
-    "a notice that was never put up": Attack(notice_with_another_id, "det finns inte i loggen"),
+    "a notice that was never put up": Attack(change_posting_id, "det finns inte i loggen"),
     "a notice": Attack(
         sql("posting", "DELETE FROM posting", Posting), "finns i loggen men har tagits bort"
     ),
@@ -178,44 +178,48 @@ def verify(app):
     return app.test_cli_runner().invoke(args=["audit", "verify"])
 
 
-def test_what_nobody_has_touched_has_no_findings(app, held):
-    audit_chain.seal_new_rows(held)
-    held.commit()
+def test_untouched_data_has_no_findings(app, attested_session):
+    audit_chain.seal_new_rows(attested_session)
+    attested_session.commit()
 
-    done = verify(app)
+    verification = verify(app)
 
-    assert done.exit_code == 0, done.output
-    for looked in ("1 låsta protokoll", "3 underskrifter", "1 anslag"):
-        assert f"  {looked}" in done.output
+    assert verification.exit_code == 0, verification.output
+    for checked_count in ("1 låsta protokoll", "3 underskrifter", "1 anslag"):
+        assert f"  {checked_count}" in verification.output
 
 
 @pytest.mark.parametrize("name", ATTACKS)
-def test_what_was_changed_is_named(app, held, name):
-    audit_chain.seal_new_rows(held)
-    held.commit()
-    place = ATTACKS[name].change(held)
-    held.commit()
+def test_verification_names_the_tampered_row(app, attested_session, name):
+    audit_chain.seal_new_rows(attested_session)
+    attested_session.commit()
+    place = ATTACKS[name].change(attested_session)
+    attested_session.commit()
 
-    done = verify(app)
+    verification = verify(app)
 
-    assert done.exit_code == 1
-    named = [line for line in done.output.splitlines() if line.startswith(f"FEL {place}:")]
-    assert any(ATTACKS[name].words in line for line in named), done.output
+    assert verification.exit_code == 1
+    finding_lines = [
+        line for line in verification.output.splitlines() if line.startswith(f"FEL {place}:")
+    ]
+    assert any(ATTACKS[name].words in line for line in finding_lines), verification.output
 
 
-@pytest.mark.parametrize("name", [name for name, one in ATTACKS.items() if not one.sealed_only])
-def test_what_was_changed_is_named_before_it_is_sealed(app, held, name):
-    place = ATTACKS[name].change(held)
-    held.commit()
+@pytest.mark.parametrize(
+    "name", [name for name, attack in ATTACKS.items() if not attack.sealed_only]
+)
+def test_tampering_is_detected_before_sealing(app, attested_session, name):
+    place = ATTACKS[name].change(attested_session)
+    attested_session.commit()
 
-    done = verify(app)
+    verification = verify(app)
 
-    assert done.exit_code == 1
-    assert f"FEL {place}:" in done.output, done.output
+    assert verification.exit_code == 1
+    assert f"FEL {place}:" in verification.output, verification.output
 
 
 @pytest.mark.parametrize("table", ["attestation", "signer", "posting", "file_version", "record"])
-def test_every_row_that_stands_is_sealed_whatever_the_table(app, held, table):
+def test_rows_of_every_append_only_table_are_sealed(app, attested_session, table):
     """A row of any append-only table, changed in a way that no package would see."""
     columns = {
         "attestation": "registered_by",
@@ -224,23 +228,23 @@ def test_every_row_that_stands_is_sealed_whatever_the_table(app, held, table):
         "file_version": "filename",
         "record": "case_id",
     }
-    audit_chain.seal_new_rows(held)
-    held.commit()
+    audit_chain.seal_new_rows(attested_session)
+    attested_session.commit()
     value = "case_id + 1000" if table == "record" else "'Någon annan'"
-    tampering.execute(held, f"UPDATE {table} SET {columns[table]} = {value}")
+    tampering.execute(attested_session, f"UPDATE {table} SET {columns[table]} = {value}")
 
-    done = verify(app)
+    verification = verify(app)
 
-    assert f"FEL {table} " in done.output
-    assert "är ändrad sedan kontrollsumman beräknades" in done.output
+    assert f"FEL {table} " in verification.output
+    assert "är ändrad sedan kontrollsumman beräknades" in verification.output
 
 
 def test_other_bytes_under_an_immediately_attested_paragraph_are_named(app, db_session, world):
-    immediately.attested(db_session, world)
+    immediately.create_attested_paragraph(db_session, world)
     db_session.commit()
     assert verify(app).exit_code == 0
 
-    other_bytes_under_the_signature(db_session)
+    replace_signed_bytes(db_session)
     db_session.commit()
 
     assert "annan kontrollsumma än den som loggen har" in verify(app).output

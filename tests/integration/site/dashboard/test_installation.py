@@ -10,11 +10,11 @@ from app.kernel.health import heartbeat
 from app.kernel.health.conditions import CheckResult, HealthState
 from tests.conftest import Clock, SignIn
 from tests.factories.people import World, create_member_boards, create_world
-from tests.support.health import ask_only
+from tests.support.health import use_only_health_checks
 from tests.support.html_client import HtmlClient
 
 STOPPED = CheckResult("LibreOffice", HealthState.STOPPED, "LibreOffice saknas.", "Installera det.")
-RIGHT = CheckResult("Disk", HealthState.OK, "20 GB är ledigt.")
+HEALTHY = CheckResult("Disk", HealthState.OK, "20 GB är ledigt.")
 
 
 @pytest.fixture
@@ -22,11 +22,11 @@ def world(db_session: Session, clock: Clock) -> World:
     return create_world(db_session, logins=False)
 
 
-def test_the_office_reads_first_what_stands_still_and_others_do_not(
+def test_failed_check_is_shown_first_and_only_to_the_office(
     client: HtmlClient, db_session: Session, sign_in: SignIn, world: World, clock: Clock
 ) -> None:
     create_member_boards(db_session, world)
-    heartbeat.save_report(db_session, [RIGHT, STOPPED])
+    heartbeat.save_report(db_session, [HEALTHY, STOPPED])
     sign_in(client, world.administrator)
     words = client.get("/oversikt").words
     assert words.index("LibreOffice saknas. Installera det.") < words.index("Inget väntar på dig")
@@ -36,7 +36,7 @@ def test_the_office_reads_first_what_stands_still_and_others_do_not(
     assert "LibreOffice" not in client.get("/oversikt").words
 
 
-def test_what_was_seen_long_ago_is_not_held_for_true(
+def test_old_check_result_expires(
     client: HtmlClient, db_session: Session, sign_in: SignIn, world: World, clock: Clock
 ) -> None:
     heartbeat.save_report(db_session, [STOPPED])
@@ -47,10 +47,10 @@ def test_what_was_seen_long_ago_is_not_held_for_true(
     assert "LibreOffice" not in client.get("/oversikt").words
 
 
-def test_the_office_has_everything_looked_at_at_once(
+def test_office_can_run_all_checks_now(
     client: HtmlClient, sign_in: SignIn, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    ask_only(monkeypatch, lambda: [RIGHT], lambda: [STOPPED])
+    use_only_health_checks(monkeypatch, lambda: [HEALTHY], lambda: [STOPPED])
     sign_in(client, Role.DIRECTOR)
     assert "Inget har kontrollerats ännu" in client.get("/oversikt/kontroll").words
 

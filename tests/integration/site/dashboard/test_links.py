@@ -36,23 +36,23 @@ def end_seats(session: Session, email: str) -> None:
     session.commit()
 
 
-def what_happened(app: Flask, session: Session) -> None:
+def play_later_changes(app: Flask, session: Session) -> None:
     """Change what e-mails referred to: move and cancel meetings, withdraw a question."""
     director = session.scalars(select(User).where(User.email == DIRECTOR)).one()
     office = signed_in(app, session, director)
     session.merge(Setting(name="per_capsulam", value=True, changed_at=clock.now()))
     session.commit()  # a session that reads on SQLite holds the lock
 
-    def send(address: str, **values: str) -> str:
-        form = office.get(address).form()
-        answer = office.post(address, data=form | values)
-        assert answer.status_code == 303, (address, answer.words)
-        return answer.location
+    def submit(url: str, **values: str) -> str:
+        form = office.get(url).form()
+        response = office.post(url, data=form | values)
+        assert response.status_code == 303, (url, response.words)
+        return response.location
 
-    send("/sammantraden/2018-11-23/kallelse", late_accepted="y")
-    send("/sammantraden/2018-11-23/stall-in", reason="Flera kan inte komma.")
-    send("/sammantraden/2018-10-26/andra", held_on="2018-10-30")
-    send("/sammantraden/2018-10-30/kallelse", late_accepted="y")
+    submit("/sammantraden/2018-11-23/kallelse", late_accepted="y")
+    submit("/sammantraden/2018-11-23/stall-in", reason="Flera kan inte komma.")
+    submit("/sammantraden/2018-10-26/andra", held_on="2018-10-30")
+    submit("/sammantraden/2018-10-30/kallelse", late_accepted="y")
     question = {
         "considered": "y",
         "reason": "Svar behövs före månadsskiftet.",
@@ -61,64 +61,64 @@ def what_happened(app: Flask, session: Session) -> None:
         "do": "save",
     }
     for heading in ("Medfinansiering av föräldrakurs", "Lokal för öppet hus"):
-        papers = send("/per-capsulam/ny", heading=heading, **question)
-        own = papers.removesuffix("/handlingar")
-        send(f"{own}/skicka", nobody_recused="y")
-    send(f"{own}/aterta", reason="Lokalen är redan bokad.")
+        papers_url = submit("/per-capsulam/ny", heading=heading, **question)
+        decision_url = papers_url.removesuffix("/handlingar")
+        submit(f"{decision_url}/skicka", nobody_recused="y")
+    submit(f"{decision_url}/aterta", reason="Lokalen är redan bokad.")
 
 
-def letters(app: Flask, session: Session) -> dict[str, set[str]]:
+def map_email_links_by_recipient(app: Flask, session: Session) -> dict[str, set[str]]:
     """Map each recipient to this installation's URLs in their e-mails."""
     base = re.escape(app.extensions["settings"].base_url.rstrip("/"))
-    found: dict[str, set[str]] = {}
-    for letter in session.scalars(select(OutboxMessage)):
-        links = re.findall(rf"{base}(/\S*[^\s.,)])", letter.body)
-        found.setdefault(letter.recipient.lower(), set()).update(links)
-    return found
+    links_by_recipient: dict[str, set[str]] = {}
+    for message in session.scalars(select(OutboxMessage)):
+        links = re.findall(rf"{base}(/\S*[^\s.,)])", message.body)
+        links_by_recipient.setdefault(message.recipient.lower(), set()).update(links)
+    return links_by_recipient
 
 
-def links_on(client: FlaskClient, address: str) -> set[str]:
+def links_on(client: FlaskClient, url: str) -> set[str]:
     """Return where the links of a page lead, without those of its menu."""
-    page = client.get(address, follow_redirects=True)
+    page = client.get(url, follow_redirects=True)
     assert isinstance(page, Page)
     main = page.tree.find(".//main")
     hrefs = [a.get("href") or "" for a in main.iter("a")] if main is not None else []
     return {href.partition("#")[0] for href in hrefs if href.startswith("/")}
 
 
-def walk(client: FlaskClient, start: str) -> tuple[dict[str, str], int]:
+def crawl_links(client: FlaskClient, start: str) -> tuple[dict[str, str], int]:
     """Follow a link of every kind from every kind of page; return the refused, and how many.
 
     The menu is the same on every page and is followed from the first alone.
     """
     followed: set[tuple[str, str]] = set()
-    seen: set[str] = set()
-    wrong: dict[str, str] = {}
-    waiting = [(start, "")]
-    while waiting:
-        address, page = waiting.pop(0)
-        if address in seen or (way := (kind_of(address), kind_of(page))) in followed:
+    visited: set[str] = set()
+    refused_links: dict[str, str] = {}
+    queue = [(start, "")]
+    while queue:
+        url, page = queue.pop(0)
+        if url in visited or (link_kind := (url_pattern(url), url_pattern(page))) in followed:
             continue
-        followed.add(way)
-        seen.add(address)
-        answer = client.get(address, follow_redirects=True)
-        if answer.status_code >= 400:
-            wrong[address] = page
-        elif answer.mimetype == "text/html" and isinstance(answer, Page):
-            part = answer.tree.find(".//main") if page else answer.tree
+        followed.add(link_kind)
+        visited.add(url)
+        response = client.get(url, follow_redirects=True)
+        if response.status_code >= 400:
+            refused_links[url] = page
+        elif response.mimetype == "text/html" and isinstance(response, Page):
+            part = response.tree.find(".//main") if page else response.tree
             links = (a.get("href") or "" for a in part.iter("a")) if part is not None else ()
-            waiting += [(link.partition("#")[0], address) for link in links if link[:1] == "/"]
-    return wrong, len(followed)
+            queue += [(link.partition("#")[0], url) for link in links if link[:1] == "/"]
+    return refused_links, len(followed)
 
 
-def kind_of(address: str) -> str:
+def url_pattern(url: str) -> str:
     """Return a URL without the numbers that identify a meeting, case or year."""
-    return re.sub(r"\d[\d-]*", "0", address.partition("?")[0])
+    return re.sub(r"\d[\d-]*", "0", url.partition("?")[0])
 
 
-def refused(client: FlaskClient, addresses: set[str]) -> dict[str, int]:
-    statuses = {one: client.get(one, follow_redirects=True).status_code for one in addresses}
-    return {one: status for one, status in statuses.items() if status >= 400}
+def map_refused_urls(client: FlaskClient, urls: set[str]) -> dict[str, int]:
+    statuses = {url: client.get(url, follow_redirects=True).status_code for url in urls}
+    return {url: status for url, status in statuses.items() if status >= 400}
 
 
 def signed_in(app: Flask, session: Session, user: User) -> FlaskClient:
@@ -129,43 +129,50 @@ def signed_in(app: Flask, session: Session, user: User) -> FlaskClient:
 
 
 @pytest.mark.slow
-def test_nobody_is_sent_where_they_may_not_come(demonstrated):
+def test_users_may_open_every_link_in_their_tasks_and_emails(demonstrated):
     # Signed in first: within an application context every request would be by the same person.
     with demonstrated.app_context(), Session(demonstrated.extensions["engine"]) as session:
-        what_happened(demonstrated, session)
+        play_later_changes(demonstrated, session)
         end_seats(session, FORMER)
-        sent = letters(demonstrated, session)
+        email_links = map_email_links_by_recipient(demonstrated, session)
         users = session.scalars(select(User).order_by(User.id)).all()
         browsers = {user.email: signed_in(demonstrated, session, user) for user in users}
 
-    walked, wrong = {}, {}
+    links_by_email, refusals_by_email = {}, {}
     for email, client in browsers.items():
         # What is signed is read whole: minutes, annexes and files.
         starts = (*STARTS, *(SIGNED if email == FORMER else ()))
-        walked[email] = set().union(sent.get(email, ()), *(links_on(client, s) for s in starts))
-        if found := refused(client, walked[email]):
-            wrong[email] = found
+        links_by_email[email] = set().union(
+            email_links.get(email, ()), *(links_on(client, s) for s in starts)
+        )
+        if refusals := map_refused_urls(client, links_by_email[email]):
+            refusals_by_email[email] = refusals
 
-    assert not wrong
-    assert SIGNED[0] in walked[FORMER]
-    assert any("/bilaga/" in link for link in walked[FORMER])
-    assert "/per-capsulam/1" in walked[FORMER]
-    assert len(walked) > 20
+    assert not refusals_by_email
+    assert SIGNED[0] in links_by_email[FORMER]
+    assert any("/bilaga/" in link for link in links_by_email[FORMER])
+    assert "/per-capsulam/1" in links_by_email[FORMER]
+    assert len(links_by_email) > 20
 
     with demonstrated.app_context(), Session(demonstrated.extensions["engine"]) as session:
         everybody = set(browsers) - OFFICE
         for email in everybody:
             end_seats(session, email)
-    old = {email: refused(browsers[email], sent.get(email, set())) for email in everybody}
-    assert {email: found for email, found in old.items() if found} == {}
+    old = {
+        email: map_refused_urls(browsers[email], email_links.get(email, set()))
+        for email in everybody
+    }
+    assert {email: refusals for email, refusals in old.items() if refusals} == {}
 
 
-def test_every_address_in_a_letter_can_be_opened_from_it(demonstrated):
+def test_emails_contain_no_relative_urls(demonstrated):
     with demonstrated.app_context(), Session(demonstrated.extensions["engine"]) as session:
         bodies = session.scalars(select(OutboxMessage.body)).all()
 
     assert bodies
-    assert [one for body in bodies for one in re.findall(r"(?<!\S)/\w+/\S*", body)] == []
+    assert [
+        relative_url for body in bodies for relative_url in re.findall(r"(?<!\S)/\w+/\S*", body)
+    ] == []
 
 
 @pytest.mark.slow
@@ -175,7 +182,7 @@ def test_no_page_links_to_what_its_reader_may_not_open(demonstrated, who):
         user = session.scalars(select(User).where(User.email == f"{who}@klubba.example")).one()
         client = signed_in(demonstrated, session, user)
 
-    wrong, followed = walk(client, "/oversikt")
+    refused_links, followed = crawl_links(client, "/oversikt")
 
-    assert not wrong
+    assert not refused_links
     assert followed > 20

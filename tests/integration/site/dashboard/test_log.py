@@ -31,14 +31,16 @@ def test_the_log_of_a_year_says_what_was_changed(client, db_session, sign_in, cl
 
     assert "/oversikt/logg-2017.xlsx" in client.get("/oversikt/nytt").text
     sheet = load_workbook(BytesIO(client.get("/oversikt/logg-2017.xlsx").data)).active
-    done = [what for _, who, what, _ in sheet.values if who == actor.name]
+    sentences = [
+        sentence for _, actor_name, sentence, _ in sheet.values if actor_name == actor.name
+    ]
 
-    assert [one for one in done if "omfördela" in one] == [
+    assert [sentence for sentence in sentences if "omfördela" in sentence] == [
         "ändrade inställningen ”Kansliet får omfördela” från 10 till 50",
         "ändrade inställningen ”Kansliet får omfördela” från 50 till 10",
     ]
-    assert "ändrade inställningen ”Beslut per capsulam används” från nej till ja" in done
-    assert done[-1].startswith("satte ramen för 2017")
+    assert "ändrade inställningen ”Beslut per capsulam används” från nej till ja" in sentences
+    assert sentences[-1].startswith("satte ramen för 2017")
     assert "Informationsärenden" in client.get("/forbundet").words  # the text that was replaced
 
 
@@ -48,11 +50,15 @@ def test_the_log_names_the_document_and_the_file(db_session, clock):
     actor = cycle.office(world)
     draft = writing.create_document(db_session, actor=actor, kind=PaperKind.INTERIM, year=2016)
     writing.discard_draft(db_session, actor=actor, document_id=draft.id)
-    year_documents.book(db_session, world)
-    year_documents.written(db_session, world)
+    year_documents.import_books(db_session, world)
+    year_documents.create_written_document(db_session, world)
 
-    about = {one.sentence: one.about for one in list_year_activities(db_session, 2017)}
+    subject_by_sentence = {
+        activity.sentence: activity.about for activity in list_year_activities(db_session, 2017)
+    }
 
-    assert about["började på delårsrapport 2016"] == ""
-    assert about["började använda bokföringen för 2016"] == "bok.se"
-    assert {what for did, what in about.items() if "skrev i" in did} == {"Årsredovisning 2016"}
+    assert subject_by_sentence["började på delårsrapport 2016"] == ""
+    assert subject_by_sentence["började använda bokföringen för 2016"] == "bok.se"
+    assert {
+        subject for sentence, subject in subject_by_sentence.items() if "skrev i" in sentence
+    } == {"Årsredovisning 2016"}

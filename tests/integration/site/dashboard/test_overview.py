@@ -31,9 +31,9 @@ from tests.support.html_client import HtmlClient
 
 @pytest.fixture
 def world(db_session: Session, clock: Clock) -> World:
-    made = factory.create_world(db_session, logins=False)
+    new_world = factory.create_world(db_session, logins=False)
     db_session.commit()
-    return made
+    return new_world
 
 
 def create_meeting(session: Session, world: World, day: date, **values: object) -> Meeting:
@@ -56,7 +56,7 @@ def create_meeting(session: Session, world: World, day: date, **values: object) 
     return meeting
 
 
-def test_an_office_with_nothing_planned_is_told_what_to_do_first(
+def test_overview_with_nothing_planned_shows_empty_states(
     client: HtmlClient, sign_in: SignIn, world: World
 ) -> None:
     sign_in(client, world.director)
@@ -82,7 +82,7 @@ def test_the_next_meetings_are_shown_with_how_far_they_have_come(
     assert "i dag" not in words
 
 
-def test_a_meeting_today_stands_first(
+def test_todays_meeting_is_shown_first(
     client: HtmlClient, db_session: Session, sign_in: SignIn, world: World
 ) -> None:
     create_meeting(db_session, world, date(2017, 2, 15), state=MeetingState.SUMMONED)
@@ -107,7 +107,7 @@ def test_a_regular_sees_meetings_of_the_own_body_only(
     assert "Inget väntar på dig" in words
 
 
-def test_what_is_late_is_told_at_the_top_with_the_rule(
+def test_overdue_task_is_listed_as_late(
     client: HtmlClient, db_session: Session, sign_in: SignIn, world: World
 ) -> None:
     create_meeting(db_session, world, date(2017, 2, 20), state=MeetingState.DRAFTING)
@@ -135,7 +135,7 @@ def test_rule_f11_terms_that_end_soon_and_what_is_missing_are_things_to_do(
     assert "saknas bland medlemmar" not in client.get("/oversikt").words
 
 
-def test_one_missing_thing_is_told_in_the_singular(
+def test_one_missing_thing_is_worded_in_the_singular(
     client: HtmlClient, db_session: Session, sign_in: SignIn, world: World
 ) -> None:
     world.members[0].left_on = date(2017, 1, 1)
@@ -143,40 +143,42 @@ def test_one_missing_thing_is_told_in_the_singular(
     assert "En sak saknas bland medlemmar" in client.get("/oversikt").words
 
 
-def told(session: Session, meeting: Meeting, action: str, sentence: str, who: object) -> None:
-    audit_log.record(session, actor=who, action=action, subject=meeting, sentence=sentence)  # type: ignore[arg-type]
+def log_action(
+    session: Session, meeting: Meeting, action: str, sentence: str, actor: object
+) -> None:
+    audit_log.record(session, actor=actor, action=action, subject=meeting, sentence=sentence)  # type: ignore[arg-type]
 
 
-def test_what_others_did_since_last_time_is_told_once_and_ones_own_is_not(
+def test_news_shows_others_actions_once_and_omits_own(
     client: HtmlClient, db_session: Session, sign_in: SignIn, world: World, clock: Clock
 ) -> None:
     director = factory.actor_for(world.director)
     chair = factory.actor_for(world.chair)
     meeting = create_meeting(db_session, world, date(2017, 2, 24))
-    told(db_session, meeting, "meeting.summon", "skickade en äldre kallelse", director)
+    log_action(db_session, meeting, "meeting.summon", "skickade en äldre kallelse", director)
     clock.move(hours=1)
     sign_in(client, world.chair)
     clock.move(hours=1)
     for _ in range(3):
-        told(db_session, meeting, "meeting.summon", "skickade kallelsen", director)
-    told(db_session, meeting, "meeting.edited", "ändrade utkastet", director)
-    told(db_session, meeting, "meeting.freeze", "låste protokollet", chair)
+        log_action(db_session, meeting, "meeting.summon", "skickade kallelsen", director)
+    log_action(db_session, meeting, "meeting.edited", "ändrade utkastet", director)
+    log_action(db_session, meeting, "meeting.freeze", "låste protokollet", chair)
     sign_in(client, world.chair)
     page = client.get("/oversikt")
     assert "Nytt sedan du var här senast" in page.words
     assert page.words.count("skickade kallelsen ( fre 24 feb 2017 )") == 1
-    for untold in ("äldre kallelse", "utkastet", "låste"):
-        assert untold not in page.words
+    for hidden_text in ("äldre kallelse", "utkastet", "låste"):
+        assert hidden_text not in page.words
 
 
-def test_the_office_is_told_what_people_do_but_not_their_logins(
+def test_office_sees_others_actions_but_not_logins(
     client: HtmlClient, db_session: Session, sign_in: SignIn, world: World
 ) -> None:
     chair = factory.actor_for(world.chair)
     meeting = create_meeting(db_session, world, date(2017, 2, 24))
-    told(db_session, meeting, "meeting.edited", "ändrade uppdraget", chair)
-    told(db_session, meeting, "accounts.login", "loggade in med Firefox", chair)
-    told(db_session, meeting, "publication.taken_down", "tog ned anslaget", None)
+    log_action(db_session, meeting, "meeting.edited", "ändrade uppdraget", chair)
+    log_action(db_session, meeting, "accounts.login", "loggade in med Firefox", chair)
+    log_action(db_session, meeting, "publication.taken_down", "tog ned anslaget", None)
     sign_in(client, world.director)
     words = client.get("/oversikt").words
     assert "Nytt den senaste veckan" in words
@@ -185,7 +187,7 @@ def test_the_office_is_told_what_people_do_but_not_their_logins(
     assert "loggade in med" not in words
 
 
-def test_a_person_whose_term_has_ended_is_told_why_the_page_is_empty(
+def test_overview_explains_that_the_users_term_has_ended(
     client: HtmlClient, sign_in: SignIn, world: World, clock: Clock
 ) -> None:
     clock.stop("2019-04-01T12:00")
@@ -204,7 +206,7 @@ def test_every_role_has_an_overview(
     assert client.get("/oversikt").status_code == 200
 
 
-def test_nobody_sees_it_without_a_login(client: HtmlClient, world: World) -> None:
+def test_overview_requires_login(client: HtmlClient, world: World) -> None:
     assert client.get("/oversikt").status_code == 303
 
 
@@ -217,24 +219,24 @@ def test_the_page_costs_the_same_after_a_year_as_after_a_day(
 ) -> None:
     sign_in(client, world.director)
 
-    def statements() -> int:
-        with counting() as seen:  # type: ignore[attr-defined]
+    def count_statements() -> int:
+        with counting() as executed:  # type: ignore[attr-defined]
             client.get("/oversikt")
-        return len(seen)
+        return len(executed)
 
     heartbeat.record(db_session, HeartbeatSource.WORKER)
     meeting = create_meeting(db_session, world, date(2017, 2, 24))
-    before = statements()
+    before = count_statements()
     for month in range(3, 13):
         create_meeting(db_session, world, date(2017, month, 5))
-        told(db_session, meeting, "meeting.edited", f"ändrade {month}", None)
+        log_action(db_session, meeting, "meeting.edited", f"ändrade {month}", None)
     db_session.flush()
     # Every package asks one to three questions of its own for "Att göra".
-    assert statements() == before <= 54  # two of them while an association is new
+    assert count_statements() == before <= 54  # two of them while an association is new
     assert kernel_clock.today() == date(2017, 2, 15)
 
 
-def test_thousands_of_late_things_are_taken_in_and_the_rest_is_paged(
+def test_thousands_of_late_tasks_are_collapsed_and_paginated(
     client: HtmlClient, sign_in: SignIn, world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     late = [
@@ -270,7 +272,7 @@ def test_a_meeting_that_is_over_makes_room_for_the_next_one_of_the_day(
     assert page.index("Inte klara") < page.index("ons 15 feb 2017")
 
 
-def test_a_member_has_a_card_for_each_coming_meeting_with_what_is_her_own(
+def test_member_sees_a_card_with_own_status_per_upcoming_meeting(
     client: HtmlClient, db_session: Session, sign_in: SignIn, clock: Clock
 ) -> None:
     world = factory.create_world(db_session)
@@ -294,7 +296,7 @@ def test_a_member_has_a_card_for_each_coming_meeting_with_what_is_her_own(
     assert "Sent ärende Visa ändringen" in words
 
 
-def test_a_new_association_is_led_through_what_comes_first(
+def test_new_association_sees_first_steps_until_dismissed(
     client: HtmlClient, db_session: Session, sign_in: SignIn, clock: Clock
 ) -> None:
     world = factory.create_world(db_session)

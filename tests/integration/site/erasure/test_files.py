@@ -39,7 +39,7 @@ from tests.integration.site.erasure.conftest import (
     TITLE,
 )
 from tests.support import traces
-from tests.support.second_factor import strong
+from tests.support.second_factor import build_signing_credentials
 
 UPLOAD = {"filename": FILENAME, "content": CERTIFICATE, "title": TITLE}
 
@@ -48,9 +48,9 @@ def erase(session, office, actor, file, ground=GROUND):
     """Seal, look at both pages and erase; returns the record that held the file."""
     audit_chain.seal_new_rows(session)
     record = queries.list_holding_records(session, file.id)[0]
-    address = f"/diarium/{record.case_id}"
-    assert office.get(f"{address}/handling/{record.serial}/gallra").status_code == 200
-    assert office.get(f"{address}/fil/{file.id}/gallra").status_code == 200
+    case_url = f"/diarium/{record.case_id}"
+    assert office.get(f"{case_url}/handling/{record.serial}/gallra").status_code == 200
+    assert office.get(f"{case_url}/fil/{file.id}/gallra").status_code == 200
     services.erase_file(
         session, actor=actor, record_id=record.id, file_version_id=file.id, ground=ground
     )
@@ -59,16 +59,16 @@ def erase(session, office, actor, file, ground=GROUND):
 
 
 @pytest.mark.both_databases
-def test_an_attachment_leaves_a_submitted_application_and_its_word_document(
+def test_attachment_is_erased_from_a_submitted_application_and_its_word_file(
     db_session, office, world, director
 ):
     user = create_login(db_session, create_person(db_session, email="asa@sokande.example"))
     applicant = actor_for(user, (Role.APPLICANT, None))
     application = create_application(db_session, applicant=user.person)
-    own = {"actor": applicant, "application_id": application.id}
-    certificate = drafts.add_file(db_session, **own, **UPLOAD)
-    budget = drafts.add_file(db_session, **own, filename="Budget.txt", content=b"100 kr")
-    submission = submissions.submit_application(db_session, **own)
+    draft_args = {"actor": applicant, "application_id": application.id}
+    certificate = drafts.add_file(db_session, **draft_args, **UPLOAD)
+    budget = drafts.add_file(db_session, **draft_args, filename="Budget.txt", content=b"100 kr")
+    submission = submissions.submit_application(db_session, **draft_args)
     receipt, answers = submission.sha256, submission.content["sections"]
     meeting = meetings.create_meeting(db_session, world)
     item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Ansökan")
@@ -84,10 +84,10 @@ def test_an_attachment_leaves_a_submitted_application_and_its_word_document(
 
     traces.assert_erased(NAME, DIAGNOSIS)
     assert (submission.sha256, submission.content["sections"]) == (receipt, answers)
-    listed = [annex["titel"] for annex in submission.file_version.data["bilagor"]]
-    assert listed == [ERASED_TITLE, "Budget"]
-    sent = [annex for item in summons.data["arenden"] for annex in item["bilagor"]]
-    assert [annex["sha256"] for annex in sent] == [submission.file_version.sha256]
+    annex_titles = [annex["titel"] for annex in submission.file_version.data["bilagor"]]
+    assert annex_titles == [ERASED_TITLE, "Budget"]
+    summons_annexes = [annex for item in summons.data["arenden"] for annex in item["bilagor"]]
+    assert [annex["sha256"] for annex in summons_annexes] == [submission.file_version.sha256]
     assert applications.list_submitted_attachments(db_session, submission) == [certificate, budget]
     assert office.get(f"/ansokningar/{application.id}").status_code == 200
     erase(db_session, office, director, budget.file_version)  # the same rows a second time
@@ -95,9 +95,7 @@ def test_an_attachment_leaves_a_submitted_application_and_its_word_document(
 
 
 @pytest.mark.both_databases
-def test_an_annex_leaves_the_summons_the_packet_the_copies_and_the_emails(
-    db_session, office, world, director
-):
+def test_annex_is_erased_from_summons_packet_copies_and_emails(db_session, office, world, director):
     meeting = meetings.create_seed_meeting(db_session, world)
     upload = UPLOAD | {"content": CERTIFICATE + b" 19121212-1212"}
     annex = annexes.add_annex(db_session, actor=director, meeting=meeting, item_id=None, **upload)
@@ -135,13 +133,13 @@ def test_an_annex_leaves_the_summons_the_packet_the_copies_and_the_emails(
     assert office.get(f"/sammantraden/{meeting.day.slug}/bilaga/1").status_code == 200
 
 
-def test_a_certificate_leaves_a_payment_request_that_itself_stays_seven_years(
+def test_attachment_is_erased_but_its_payment_request_is_kept_seven_years(
     db_session, office, world, director, clock
 ):
-    initiative, owner = economy.financed(db_session, world)
+    initiative, owner = economy.create_financed_initiative(db_session, world)
     clock.stop("2017-04-10T10:00")
     actor = actor_for(owner, (Role.APPLICANT, None))
-    asked = RequestContent(
+    request_values = RequestContent(
         {economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund"
     )
     request = requesting.save_request(
@@ -149,26 +147,26 @@ def test_a_certificate_leaves_a_payment_request_that_itself_stays_seven_years(
         actor=actor,
         initiative=initiative,
         version=0,
-        content_entered=asked,
+        content_entered=request_values,
         uploads=[(FILENAME, CERTIFICATE)],
     )
     db_session.flush()
     requesting.submit_request(db_session, actor=actor, row=request, version=request.version_id)
     file = request.files[0].file_version
     record = queries.list_holding_records(db_session, file.id)[0]
-    own = {"actor": director, "record_id": record.id}
+    erase_args = {"actor": director, "record_id": record.id}
     by_plan = Ground(GroundKind.PLAN, "Rekvisitioner")
 
     with pytest.raises(DomainError, match="bookkeeping_by_plan"):
-        services.erase_file(db_session, file_version_id=file.id, ground=by_plan, **own)
-    services.erase_file(db_session, file_version_id=file.id, ground=GROUND, **own)
+        services.erase_file(db_session, file_version_id=file.id, ground=by_plan, **erase_args)
+    services.erase_file(db_session, file_version_id=file.id, ground=GROUND, **erase_args)
     db_session.commit()
 
     traces.assert_erased(NAME, DIAGNOSIS)
     clock.stop("2024-12-31T23:00")
     assert queries.plan_record_erasure(db_session, record).protection is Protection.BOOKKEEPING
     clock.stop("2025-01-01T00:00")
-    services.erase_record(db_session, ground=by_plan, **own)
+    services.erase_record(db_session, ground=by_plan, **erase_args)
     assert (request.file_version.is_erased, request.ore) == (True, 1_000_000)
 
 
@@ -205,18 +203,18 @@ def test_a_report_loses_its_running_text_and_keeps_its_figures(
 def test_an_annex_that_came_after_the_summons_is_erased_from_the_meetings_case(
     db_session, office, world, director, letter
 ):
-    meeting = cycle.summoned(db_session, world)
+    meeting = cycle.create_summoned_meeting(db_session, world)
     late = {"filename": "Sent intyg.txt", "content": b"Eftersand uppgift"}
     annex = annexes.add_annex(db_session, actor=director, meeting=meeting, item_id=None, **late)
-    cycle.begin(db_session, world, meeting)
-    address = f"/diarium/{meeting.case_id}/fil/{annex.file_version_id}/gallra"
+    cycle.open_with_duties(db_session, world, meeting)
+    url = f"/diarium/{meeting.case_id}/fil/{annex.file_version_id}/gallra"
     answers = {"kind": "not_a_record", "reference": "Fel fil"}
-    answers |= strong(db_session, world.director, PASSWORD)
+    answers |= build_signing_credentials(db_session, world.director, PASSWORD)
 
     links = office.get(f"/diarium/{meeting.case_id}/handling/1/gallra").tree.iter("a")
-    assert address in {link.get("href") for link in links}
-    elsewhere = f"/diarium/{letter.case_id}/fil/{annex.file_version_id}/gallra"
-    assert office.post(elsewhere, data=answers).status_code == 404
-    assert office.post(address, data=answers).status_code == 303
+    assert url in {link.get("href") for link in links}
+    other_case_url = f"/diarium/{letter.case_id}/fil/{annex.file_version_id}/gallra"
+    assert office.post(other_case_url, data=answers).status_code == 404
+    assert office.post(url, data=answers).status_code == 303
     db_session.commit()
     traces.assert_erased("Sent intyg", "Eftersand")

@@ -26,7 +26,7 @@ from tests.factories.people import PASSWORD
 from tests.integration.site.erasure.conftest import CERTIFICATE, DIAGNOSIS, GROUND, NAME
 from tests.support import tampering, traces
 from tests.support.oidc_provider import bind
-from tests.support.second_factor import strong
+from tests.support.second_factor import build_signing_credentials
 
 
 def erase(session, actor, record):
@@ -42,15 +42,15 @@ def test_a_record_is_erased_on_a_ground_with_two_factors_and_leaves_no_trace(
     assert places <= traces.find_traces(NAME, DIAGNOSIS)
     assert {"search_passage.text", "search_file_word.word"} <= traces.find_traces(DIAGNOSIS)
     head = audit_chain.get_head(db_session)
-    address = f"/diarium/{letter.case_id}/handling/1/gallra"
+    url = f"/diarium/{letter.case_id}/handling/1/gallra"
     answers = {"kind": "decision", "reference": "styrelsen 2017-01-20, § 4"}
-    answers |= strong(db_session, world.director, PASSWORD)
-    assert office.get(address).status_code == 200
+    answers |= build_signing_credentials(db_session, world.director, PASSWORD)
+    assert office.get(url).status_code == 200
 
     for fault in ({"code": "000000"}, {"reference": ""}, {"reference": "Gäller 19121212-1212"}):
-        assert office.post(address, data=answers | fault).status_code == 422
+        assert office.post(url, data=answers | fault).status_code == 422
     assert db_session.scalars(select(Erasure)).all() == []
-    assert office.post(address, data=answers).status_code == 303
+    assert office.post(url, data=answers).status_code == 303
 
     (record,) = register_queries.list_records(db_session, letter.case_id)
     assert (record.serial, record.dated, record.files) == (1, date(2017, 2, 14), ())
@@ -65,12 +65,12 @@ def test_a_record_is_erased_on_a_ground_with_two_factors_and_leaves_no_trace(
 
 
 def test_a_correction_changes_the_facts_and_the_log_quotes_no_wording(db_session, office, letter):
-    address = f"/diarium/{letter.case_id}/handling/1/ratta"
-    facts = office.get(address).form() | {"counterpart": "En deltagare", "content": "Intyg"}
+    url = f"/diarium/{letter.case_id}/handling/1/ratta"
+    facts = office.get(url).form() | {"counterpart": "En deltagare", "content": "Intyg"}
 
-    assert office.post(address, data=facts | {"dated": "2017-02-16"}).status_code == 422
-    assert office.post(address, data=facts | {"dated": "2017-02-13"}).status_code == 303
-    assert office.post(address, data=facts | {"content": "Från en äldre sida"}).status_code == 422
+    assert office.post(url, data=facts | {"dated": "2017-02-16"}).status_code == 422
+    assert office.post(url, data=facts | {"dated": "2017-02-13"}).status_code == 303
+    assert office.post(url, data=facts | {"content": "Från en äldre sida"}).status_code == 422
 
     (record,) = register_queries.list_records(db_session, letter.case_id)
     assert (record.counterpart, record.content) == ("En deltagare", "Intyg")
@@ -113,12 +113,12 @@ def test_bytes_stay_while_another_record_or_a_running_backup_needs_them(
     db_session, director, letter
 ):
     file = letter.files[0].file_version
-    path = tampering.stored(file.sha256)
-    own = {"actor": director, "case_id": letter.case_id, "content": "Kopia"}
-    sharing = register.register_record(db_session, file_version_ids=[file.id], **own)
+    path = tampering.get_stored_path(file.sha256)
+    record_args = {"actor": director, "case_id": letter.case_id, "content": "Kopia"}
+    sharing = register.register_record(db_session, file_version_ids=[file.id], **record_args)
     names = {"kind": "handling", "title": "Kopia", "filename": "a.txt", "media_type": "text/plain"}
     twin = files.store(db_session, actor=director, content=CERTIFICATE, **names)
-    separate = register.register_record(db_session, file_version_ids=[twin.id], **own)
+    separate = register.register_record(db_session, file_version_ids=[twin.id], **record_args)
 
     erase(db_session, director, letter)
     assert files.read_content(file) == CERTIFICATE
@@ -133,7 +133,7 @@ def test_bytes_stay_while_another_record_or_a_running_backup_needs_them(
 
 
 def test_minutes_and_their_decisions_are_never_erased(db_session, office, world, director):
-    meeting, version = cycle.attested(db_session, world)
+    meeting, version = cycle.create_attested_minutes(db_session, world)
     records = queries.list_holding_records(db_session, version.file_version_id)
     assert len(records) > 1
 
@@ -154,17 +154,17 @@ def test_a_name_in_a_case_heading_is_edited_away_and_then_erased_from_the_log(
     db_session, office, world, director
 ):
     case = register.open_case(db_session, actor=director, heading=f"Om {NAME}", counterpart=NAME)
-    address = f"/diarium/{case.id}/tidigare-lydelser/gallra"
+    url = f"/diarium/{case.id}/tidigare-lydelser/gallra"
     answers = {"kind": "decision", "reference": "§ 4"}
-    credentials = strong(db_session, world.director, PASSWORD)
-    assert office.post(address, data=answers | credentials).status_code == 422  # nothing earlier
-    own = {"actor": director, "case_id": case.id, "version": case.version_id}
-    register.edit_case(db_session, heading="Fråga om en deltagare", **own)
+    credentials = build_signing_credentials(db_session, world.director, PASSWORD)
+    assert office.post(url, data=answers | credentials).status_code == 422  # nothing earlier
+    case_args = {"actor": director, "case_id": case.id, "version": case.version_id}
+    register.edit_case(db_session, heading="Fråga om en deltagare", **case_args)
 
     links = office.get(f"/diarium/{case.id}").tree.iter("a")
-    assert address in {link.get("href") for link in links}
-    credentials = strong(db_session, world.director, PASSWORD)
-    assert office.post(address, data=answers | credentials).status_code == 303
+    assert url in {link.get("href") for link in links}
+    credentials = build_signing_credentials(db_session, world.director, PASSWORD)
+    assert office.post(url, data=answers | credentials).status_code == 303
     db_session.commit()
     traces.assert_erased(NAME)
 

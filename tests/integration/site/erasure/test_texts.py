@@ -72,7 +72,7 @@ def test_every_writer_of_a_text_file_has_a_test_here():
     }
 
 
-def test_a_question_its_answer_and_the_answer_to_a_completion(db_session, director, outbox):
+def test_question_and_completion_texts_are_erased_everywhere(db_session, director, outbox):
     user = create_login(db_session, create_person(db_session, email="asa@sokande.example"))
     application = create_application(db_session, applicant=user.person)
     applicant = {"actor": actor_for(user, (Role.APPLICANT, None)), "application_id": application.id}
@@ -86,15 +86,15 @@ def test_a_question_its_answer_and_the_answer_to_a_completion(db_session, direct
     question = questions.ask_question(
         db_session, text=MARKED, wanted_until=date(2017, 3, 9), **applicant
     )
-    asking = find_last_record(db_session)
+    question_record = find_last_record(db_session)
     questions.answer_question(db_session, question_id=question.id, text=f"Hälsa {NAME}", **office)
-    answering, message = find_last_record(db_session), outbox()[-1]
+    answer_record, message = find_last_record(db_session), outbox()[-1]
     completion = completions.submit_completion(db_session, text=f"Svar: {MARKED}", **applicant)
     record = find_last_record(db_session)
     file = {"record_id": record.id, "file_version_id": record.files[1].file_version_id}
 
     services.erase_file(db_session, actor=director, ground=GROUND, **file)
-    erase_and_assert_no_trace(db_session, director, asking, answering)
+    erase_and_assert_no_trace(db_session, director, question_record, answer_record)
 
     assert {question.text, question.answer, completion.answer_text} == {ERASED_TEXT}
     assert (other.text, application.state) == ("Det gäller", ApplicationState.SUBMITTED)
@@ -102,10 +102,8 @@ def test_a_question_its_answer_and_the_answer_to_a_completion(db_session, direct
 
 
 @pytest.mark.both_databases
-def test_the_reasons_for_returning_a_payment_request_and_for_a_claim(
-    db_session, world, director, clock
-):
-    initiative, user = economy.financed(db_session, world)
+def test_payment_return_and_claim_reasons_are_erased_everywhere(db_session, world, director, clock):
+    initiative, user = economy.create_financed_initiative(db_session, world)
     clock.stop("2017-04-10T10:00")
     owner = actor_for(user, (Role.APPLICANT, None))
     amounts = RequestContent(
@@ -119,8 +117,8 @@ def test_the_reasons_for_returning_a_payment_request_and_for_a_claim(
         db_session.flush()
         requesting.submit_request(db_session, actor=owner, row=request, version=request.version_id)
         db_session.flush()
-        own = {"actor": director, "row": request, "version": request.version_id}
-        requesting.return_request(db_session, note=note, **own)
+        request_args = {"actor": director, "row": request, "version": request.version_id}
+        requesting.return_request(db_session, note=note, **request_args)
         records.append(find_last_record(db_session))
 
     def enter(note):
@@ -143,7 +141,7 @@ def test_the_reasons_for_returning_a_payment_request_and_for_a_claim(
     assert (claimed.ore, claimed.note, payment.note) == (100_000, ERASED_TEXT, "Förskott")
 
 
-def test_a_members_answers_in_the_samrad(db_session, office, world, director):
+def test_consultation_answers_are_erased_everywhere(db_session, office, world, director):
     office.post("/budget/2018")
     form = office.get("/budget/2018/1/andra").form() | {"individual-0": "5 000 000"}
     office.post("/budget/2018/1/andra", data=form)
@@ -170,16 +168,16 @@ def test_a_members_answers_in_the_samrad(db_session, office, world, director):
 
 
 @pytest.mark.both_databases
-def test_the_reasons_for_returning_and_for_correcting_a_report(db_session, director):
+def test_report_return_and_correction_reasons_are_erased_everywhere(db_session, director):
     initiative = report_factories.create_initiative(db_session, director, year=2016)
     report = report_factories.send_report(db_session, director, initiative)
     first = find_last_record(db_session)
-    own = {"actor": director, "initiative": initiative, "number": report.number}
-    reports.return_report(db_session, version=report.version_id, reason=MARKED, **own)
+    report_args = {"actor": director, "initiative": initiative, "number": report.number}
+    reports.return_report(db_session, version=report.version_id, reason=MARKED, **report_args)
     db_session.flush()
     answers = report.answers | {"reason": f"{NAME} är borttagen"}
-    reports.save_report(db_session, version=report.version_id, answers=answers, **own)
-    reports.send_report(db_session, version=report.version_id, **own)
+    reports.save_report(db_session, version=report.version_id, answers=answers, **report_args)
+    reports.send_report(db_session, version=report.version_id, **report_args)
 
     erase_and_assert_no_trace(db_session, director, first, find_last_record(db_session))
 
@@ -187,7 +185,7 @@ def test_the_reasons_for_returning_and_for_correcting_a_report(db_session, direc
 
 
 @pytest.mark.parametrize("erased", ["the record", "the answer"])
-def test_the_reason_for_emailing_a_personnummer(db_session, office, director, erased, outbox):
+def test_reason_for_emailing_a_personnummer_is_erased(db_session, office, director, erased, outbox):
     requests.receive_request(
         db_session,
         actor=director,
@@ -199,8 +197,8 @@ def test_the_reason_for_emailing_a_personnummer(db_session, office, director, er
     request = requests.receive_request(
         db_session, actor=director, received_on=date(2017, 2, 15), subject="Intyget"
     )
-    own = {"actor": director, "request_id": request.id}
-    requests.add_records(db_session, record_ids=[record.id], **own)
+    request_args = {"actor": director, "request_id": request.id}
+    requests.add_records(db_session, record_ids=[record.id], **request_args)
     answer = request_domain.Answer(
         request_domain.Outcome.GIVEN,
         request_domain.Delivery.EMAIL,
@@ -208,7 +206,7 @@ def test_the_reason_for_emailing_a_personnummer(db_session, office, director, er
         frozenset({record.id}),
         message=MARKED if erased == "the answer" else "",
     )
-    answer_request(db_session, answer=answer, release_reason=f"{NAME} frågar själv", **own)
+    answer_request(db_session, answer=answer, release_reason=f"{NAME} frågar själv", **request_args)
     mail.mark_sent(outbox()[-1])
 
     erase_and_assert_no_trace(

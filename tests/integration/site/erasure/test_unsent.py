@@ -40,9 +40,9 @@ def draft(db_session, applicant):
 def test_a_removed_attachment_and_those_of_a_withdrawn_draft_leave_no_trace(
     db_session, client, applicant, draft
 ):
-    own = {"actor": applicant, "application_id": draft.id}
-    removed = drafts.add_file(db_session, **own, **UPLOAD)
-    drafts.add_file(db_session, **own, filename="Kvarglömt.txt", content=b"Kvarlamnad text")
+    draft_args = {"actor": applicant, "application_id": draft.id}
+    removed = drafts.add_file(db_session, **draft_args, **UPLOAD)
+    drafts.add_file(db_session, **draft_args, filename="Kvarglömt.txt", content=b"Kvarlamnad text")
     audit_chain.seal_new_rows(db_session)
 
     client.post(f"/ansokningar/{draft.id}/bilagor/{removed.id}/ta-bort")
@@ -55,7 +55,7 @@ def test_a_removed_attachment_and_those_of_a_withdrawn_draft_leave_no_trace(
     traces.assert_erased("Kvarglömt", "Kvarlamnad")
 
 
-def test_the_worker_erases_what_an_earlier_release_kept_but_not_what_can_be_put_back(
+def test_worker_erases_old_removed_uploads_but_keeps_restorable_annexes(
     db_session, world, director, applicant, draft, clock
 ):
     attachment = drafts.add_file(db_session, actor=applicant, application_id=draft.id, **UPLOAD)
@@ -63,14 +63,14 @@ def test_the_worker_erases_what_an_earlier_release_kept_but_not_what_can_be_put_
     old_log = audit_log.Recorder("application")
     old_log(db_session, applicant, draft, "file_removed", f"tog bort bilagan ”{TITLE}”")
     meeting = meetings.create_meeting(db_session, world)
-    own = {"actor": director, "meeting": meeting}
-    item = agenda.add_item(db_session, heading="Ett ärende", **own)
+    meeting_args = {"actor": director, "meeting": meeting}
+    item = agenda.add_item(db_session, heading="Ett ärende", **meeting_args)
     upload = {"filename": "Kvarglömt.txt", "content": b"Kvarlamnad text"}
-    annex = annexes.add_annex(db_session, item_id=item.id, **own, **upload).file_version
+    annex = annexes.add_annex(db_session, item_id=item.id, **meeting_args, **upload).file_version
     db_session.commit()
     search.read_files()
     assert "search_passage.text" in traces.find_traces("Kvarlamnad")
-    agenda.remove_item(db_session, item_id=item.id, **own)
+    agenda.remove_item(db_session, item_id=item.id, **meeting_args)
 
     services.erase_unsent_files(db_session)
     db_session.commit()
@@ -88,8 +88,8 @@ def test_the_quota_refuses_an_upload_whole_and_a_removal_frees_it(
 ):
     monkeypatch.setattr(quota, "QUOTA_MEGABYTES", 1)
     other_draft = drafts.create_draft(db_session, actor=applicant)
-    own = {"actor": applicant, "application_id": other_draft.id}
-    large = drafts.add_file(db_session, **own, filename="Stor.txt", content=b"a" * 700_000)
+    draft_args = {"actor": applicant, "application_id": other_draft.id}
+    large = drafts.add_file(db_session, **draft_args, filename="Stor.txt", content=b"a" * 700_000)
 
     def upload():
         uploads = [(io.BytesIO(CERTIFICATE), FILENAME), (io.BytesIO(b"b" * 400_000), "Till.txt")]
@@ -101,15 +101,15 @@ def test_the_quota_refuses_an_upload_whole_and_a_removal_frees_it(
     cleanup.run_pending_cleanups()
     assert traces.find_traces(DIAGNOSIS) == set()  # the first of the two was already on the disk
 
-    drafts.remove_file(db_session, file_id=large.id, **own)
+    drafts.remove_file(db_session, file_id=large.id, **draft_args)
     assert upload() == 303
     assert db_session.scalar(select(func.count(ApplicationFile.id))) == 3
     monkeypatch.setattr(quota, "MAX_UPLOADS_A_DAY", 3)
     with pytest.raises(DomainError, match="too_many_uploads"):
-        drafts.add_file(db_session, **own, **UPLOAD)
+        drafts.add_file(db_session, **draft_args, **UPLOAD)
 
 
-def test_a_login_has_ten_open_drafts_and_begins_twenty_a_day(
+def test_login_is_limited_to_ten_open_drafts_and_twenty_new_a_day(
     db_session, applicant, director, clock
 ):
     def begin(count, actor=applicant):

@@ -22,7 +22,7 @@ from app.kernel.core.actor import Role
 from app.kernel.database import counters
 from tests.factories import cycle
 from tests.factories.changes import Story
-from tests.factories.moving import DATA, bring, press
+from tests.factories.moving import DATA, submit_review, upload_for_import
 from tests.factories.people import create_login, create_person, create_seat, create_world
 from tests.factories.reports import send_report
 
@@ -31,69 +31,87 @@ TEXT = DATA / "4-beviljade-insatser" / "Pågående insatser.docx"
 KR = 100
 
 
-def frame(session):
+def decided_kronor_by_year(session):
     session.expire_all()
     return {
         year: ore // KR for year, ore in frame_queries.load_frame_facts(session).decided.items()
     }
 
 
-def take_back(office, done):
-    return office.post(f"{done.request.path}/ta-tillbaka", follow_redirects=True)
+def undo_import(office, result_page):
+    return office.post(f"{result_page.request.path}/ta-tillbaka", follow_redirects=True)
 
 
 @pytest.mark.both_databases
-def test_they_count_at_once_raise_nothing_and_can_be_taken_back(
+def test_imported_initiatives_count_at_once_send_no_reminders_and_can_be_undone(
     db_session, office, outbox, new_client
 ):
-    done = press(office, bring(office, LIST))
+    result_page = submit_review(office, upload_for_import(office, LIST))
     granted = {2024: 1_100_000, 2025: 2_345_500, 2026: 500_000}
-    assert frame(db_session) == granted
-    road, _, _, door = queries.list_all_initiatives(db_session)
-    assert (road.state, door.state, road.case.number) == ("running", "ended", "2024-31")
+    assert decided_kronor_by_year(db_session) == granted
+    running_initiative, _, _, ended_initiative = queries.list_all_initiatives(db_session)
+    assert (running_initiative.state, ended_initiative.state, running_initiative.case.number) == (
+        "running",
+        "ended",
+        "2024-31",
+    )
     assert "§ 61, 2023-12-08" in office.get("/ansokningar/ram").words
     assert "Gröna rummet" in office.get("/insatser").words
-    page = office.get(f"/insatser/{door.id}").words
+    page = office.get(f"/insatser/{ended_initiative.id}").words
     assert "Delegationsbeslut, 2025-02-14" in page
     assert "Undertecknad" not in page
     assert "Vägval" not in office.get("/ansokningar?ar=alla").words
-    assert office.get(f"/ansokningar/{road.application_id}").location == f"/insatser/{road.id}"
-    assert office.get(f"/ansokningar/{road.application_id}/overenskommelse").status_code == 404
-    assert new_client().get(f"/beviljade-insatser/{road.id}").status_code == 404
+    assert (
+        office.get(f"/ansokningar/{running_initiative.application_id}").location
+        == f"/insatser/{running_initiative.id}"
+    )
+    assert (
+        office.get(f"/ansokningar/{running_initiative.application_id}/overenskommelse").status_code
+        == 404
+    )
+    assert new_client().get(f"/beviljade-insatser/{running_initiative.id}").status_code == 404
     assert "Inget är beviljat" not in new_client().get("/beviljade-insatser").words
     assert "importerade insatser är inte med" in office.get("/ansokningar/statistik").words
     assert "2024: 1 100 000 kr" in office.get("/ansokningar/ram").words
     assert "kom tidigare: Öppen ingång." in office.get("/rapporter/laget?ar=2025").words
-    assert door not in payments.list_with_missing_payments(db_session)
+    assert ended_initiative not in payments.list_with_missing_payments(db_session)
     send_due_reminders(db_session)
     assert (outbox(), reports.list_possibly_late_schedules(db_session, date(2025, 11, 3))) == (
         [],
         [],
     )
-    assert "Vägval Björkå finns redan" in bring(office, TEXT).words
+    assert "Vägval Björkå finns redan" in upload_for_import(office, TEXT).words
 
-    take_back(office, done)
-    told = office.get(done.request.path).words
-    assert "importerade beviljade insatser (4 nya rader)" in told
-    assert "ångrade importen 2025-11-03 av beviljade insatser" in told
-    assert (frame(db_session), register.find_case(db_session, "2024-31")) == ({}, None)
+    undo_import(office, result_page)
+    history_text = office.get(result_page.request.path).words
+    assert "importerade beviljade insatser (4 nya rader)" in history_text
+    assert "ångrade importen 2025-11-03 av beviljade insatser" in history_text
+    assert (decided_kronor_by_year(db_session), register.find_case(db_session, "2024-31")) == (
+        {},
+        None,
+    )
     assert db_session.scalar(select(func.count(Application.id))) == 0
-    press(office, bring(office, TEXT))
-    assert frame(db_session) == granted
+    submit_review(office, upload_for_import(office, TEXT))
+    assert decided_kronor_by_year(db_session) == granted
 
 
-def test_the_paragraph_leads_to_the_minutes_that_came_along(db_session, office):
-    press(office, bring(office, LIST, DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx"))
-    own = f"/insatser/{queries.list_all_initiatives(db_session)[0].id}"
-    page = office.get(own)
-    (way,) = (one.get("href") for one in page.tree.iter("a") if one.text == "§ 5")
-    assert "Vägval" in office.get(way).words
+def test_decision_paragraph_links_to_the_imported_minutes(db_session, office):
+    submit_review(
+        office,
+        upload_for_import(
+            office, LIST, DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx"
+        ),
+    )
+    initiative_url = f"/insatser/{queries.list_all_initiatives(db_session)[0].id}"
+    page = office.get(initiative_url)
+    (minutes_url,) = (anchor.get("href") for anchor in page.tree.iter("a") if anchor.text == "§ 5")
+    assert "Vägval" in office.get(minutes_url).words
     assert "importerade insatsen Vägval Björkå" in page.words
-    assert way in office.get(f"{own}/pengar").text
-    assert way in office.get("/ansokningar/ram").text
+    assert minutes_url in office.get(f"{initiative_url}/pengar").text
+    assert minutes_url in office.get("/ansokningar/ram").text
 
 
-def test_each_gets_a_case_of_its_own_and_no_number_of_the_series(db_session, office):
+def test_each_initiative_gets_its_own_case_outside_the_number_series(db_session, office):
     rows = [
         "Insats;Ägare;2025;Dnr",
         *(
@@ -101,27 +119,39 @@ def test_each_gets_a_case_of_its_own_and_no_number_of_the_series(db_session, off
             for n, d in zip("ABCD", ("2025-01", "2025-01", "", ""), strict=True)
         ),
     ]
-    press(office, bring(office, kind="initiatives", text="\n".join(rows)))
-    every = queries.list_all_initiatives(db_session)
-    assert [one.case.number for one in every] == ["2025-01", "2025-01-1", "Insats-1", "Insats-2"]
-    for page in (f"/insatser/{every[0].id}", f"/insatser/{every[0].id}/pengar", "/ansokningar/ram"):
+    submit_review(office, upload_for_import(office, kind="initiatives", text="\n".join(rows)))
+    imported = queries.list_all_initiatives(db_session)
+    assert [initiative.case.number for initiative in imported] == [
+        "2025-01",
+        "2025-01-1",
+        "Insats-1",
+        "Insats-2",
+    ]
+    for page in (
+        f"/insatser/{imported[0].id}",
+        f"/insatser/{imported[0].id}/pengar",
+        "/ansokningar/ram",
+    ):
         assert "Tidigare beslut" in office.get(page).words
 
 
-def test_a_later_round_of_the_same_name_is_another_and_may_not_have_begun(db_session, office):
+def test_same_name_in_a_later_period_is_a_separate_initiative(db_session, office):
     for period in ("2024-01-01–2024-12-31", "2026-01-01–2026-12-31"):
-        press(
+        submit_review(
             office,
-            bring(
+            upload_for_import(
                 office,
                 kind="initiatives",
                 text=f"Vägval, Björkå kommun. {period}. Beviljat 90 000 kr.",
             ),
         )
-    assert [one.state for one in queries.list_all_initiatives(db_session)] == ["ended", "agreed"]
+    assert [initiative.state for initiative in queries.list_all_initiatives(db_session)] == [
+        "ended",
+        "agreed",
+    ]
 
 
-class Moved(Story):
+class ImportedStory(Story):
     """Vägen vidare, granted in 2016 and imported a year later."""
 
     signatories = MappingProxyType({"our_signatory": "Maj Ek", "owner_signatory": "Per Ek"})
@@ -140,28 +170,32 @@ class Moved(Story):
             "Vägen vidare, Älvby kommun. 1/3 2016–31/12 2018. Beviljat 150 tkr per år. "
             "Styrelsen 12/2 2016 § 5, dnr 2016/0003."
         )
-        self.done = press(self.office, bring(self.office, kind="initiatives", text=pasted))
+        self.done = submit_review(
+            self.office, upload_for_import(self.office, kind="initiatives", text=pasted)
+        )
         self.first, self.home = self.initiative.application, f"/insatser/{self.initiative.id}"
 
-    def fill(self, client, address, **typed):
-        page = client.post(address, data=client.get(address).form() | typed, follow_redirects=True)
+    def fill(self, client, url, **field_values):
+        page = client.post(url, data=client.get(url).form() | field_values, follow_redirects=True)
         assert page.status_code == 200, page.words
         return page
 
 
-def test_a_contact_reports_requests_and_changes(db_session, clock, new_client, sign_in, outbox):
-    story = Moved(db_session, clock, new_client, sign_in)
+def test_contact_of_imported_initiative_can_report_request_and_change(
+    db_session, clock, new_client, sign_in, outbox
+):
+    story = ImportedStory(db_session, clock, new_client, sign_in)
     office, owner, home = story.office, story.owner, story.home
     goal = {"goals-0-goal": "Fler i arbete", "goals-0-target": "40 %", "direction": "structural"}
     assert "Skriv målet" in office.post(f"{home}/mal", data=goal | {"goals-1-target": "7"}).words
     named = goal | {"goals-0-target": "121212-1212"}
     assert "personnummer" in office.post(f"{home}/mal", data=named).words
     story.fill(office, f"{home}/mal", **goal)
-    who = {"given_name": "Fatima", "family_name": "Hadad", "email": "fatima@medlefors.example"}
-    story.fill(office, f"/ansokningar/{story.first.id}/byt-kontakt", leaving="0", **who)
-    (letter,) = outbox()
-    assert "ansökan" not in letter.heading + letter.body
-    link = urlsplit(re.search(r"http\S+", letter.body)[0]).path
+    contact = {"given_name": "Fatima", "family_name": "Hadad", "email": "fatima@medlefors.example"}
+    story.fill(office, f"/ansokningar/{story.first.id}/byt-kontakt", leaving="0", **contact)
+    (email,) = outbox()
+    assert "ansökan" not in email.heading + email.body
+    link = urlsplit(re.search(r"http\S+", email.body)[0]).path
     assert "Fler i arbete" in owner.get(link, follow_redirects=True).words
 
     earlier, now = (Key("Medfinansiering", year).field for year in (2016, 2017))
@@ -194,7 +228,7 @@ def test_a_contact_reports_requests_and_changes(db_session, clock, new_client, s
     assert str(story.initiative.ends_on) == "2019-06-30"
     assert story.initiative.goals[0]["goal"] == "Fler i arbete"
     assert "2019-06-30" in new_client().get(f"/beviljade-insatser/{story.initiative.id}").words
-    take_back(office, story.done)
+    undo_import(office, story.done)
     assert story.frame == dict.fromkeys((2016, 2017, 2018), 150_000)
 
 
@@ -206,12 +240,14 @@ def test_an_initiative_and_the_register_share_a_case_however_its_number_is_writt
     cases = "Dnr;Ärende;Datum;I/U;Från\n2025-07;Ansökan om Vägen;2025-01-02;In;Af"
 
     for pasted in (cases, grant) if register_first else (grant, cases):
-        press(
+        submit_review(
             office,
-            bring(office, kind="register" if pasted == cases else "initiatives", text=pasted),
+            upload_for_import(
+                office, kind="register" if pasted == cases else "initiatives", text=pasted
+            ),
         )
         assert counters.get_last(db_session, "case:2025") == 7
 
-    (one,) = queries.list_all_initiatives(db_session)
-    assert list(register.list_unvoided_cases(db_session)) == [one.case]
-    assert one.case.heading == "Ansökan om Vägen"
+    (initiative,) = queries.list_all_initiatives(db_session)
+    assert list(register.list_unvoided_cases(db_session)) == [initiative.case]
+    assert initiative.case.heading == "Ansökan om Vägen"

@@ -17,7 +17,7 @@ from app.site.imports.queries import load_import_context
 from app.site.imports.services import KINDS, drafting, progress, saving, undo
 from app.site.imports.services import register as register_import
 from app.site.imports.services.reading import read_file
-from tests.factories.moving import bring
+from tests.factories.moving import upload_for_import
 
 FILE = """Dnr;Ärendemening;Datum;In/Ut;Från/Till;Innehåll;Avslutat;Sekretess
 2015/1;Lokal;2015-01-05;In;Älvby kommun;Offert;2015-02-01;
@@ -29,7 +29,7 @@ FILE = """Dnr;Ärendemening;Datum;In/Ut;Från/Till;Innehåll;Avslutat;Sekretess
 """
 
 
-def save(session):
+def import_register(session):
     reading = read_file(
         "diarium.csv", FILE.encode(), load_import_context(session), KINDS["register"]
     )
@@ -39,12 +39,12 @@ def save(session):
 
 
 @pytest.mark.both_databases
-def test_cases_get_their_records_log_and_counters_and_can_be_taken_back(
+def test_batched_cases_get_records_log_and_counters_and_can_be_undone(
     db_session, office, monkeypatch
 ):
     monkeypatch.setattr(register_import, "_BATCH_SIZE", 2)
 
-    move = save(db_session)
+    move = import_register(db_session)
 
     cases = db_session.scalars(select(Case).order_by(Case.id)).all()
     assert [(case.number, case.state, bool(case.confidentiality_provision)) for case in cases] == [
@@ -74,7 +74,7 @@ def test_cases_get_their_records_log_and_counters_and_can_be_taken_back(
 
 
 def test_a_long_import_blocks_others_on_sqlite(db_session, office, monkeypatch):
-    bring(office, ("diarium.csv", FILE.encode()), kind="register")
+    upload_for_import(office, ("diarium.csv", FILE.encode()), kind="register")
     move = db_session.scalars(select(Move)).one()
     assert "får andra vänta" not in office.get(f"/forbundet/flytta-in/{move.id}").words
 

@@ -6,7 +6,7 @@ from sqlalchemy import select
 
 from app.funding.initiatives import queries as initiatives
 from app.site.imports.models import MovePart
-from tests.factories.moving import bring, press
+from tests.factories.moving import submit_review, upload_for_import
 
 LIST = (
     "Insats;Huvudman;Status;Beviljat 2025;Äskat 2026\n"
@@ -15,7 +15,7 @@ LIST = (
 )
 
 
-def choose(office, review, session, text, meaning):
+def map_choice(office, review, session, text, meaning):
     part = session.scalars(select(MovePart)).one()
     choice = next(entry for entry in part.mapping["choices"] if entry["text"] == text)
     data = review.form() | {"do": "save", f"m{part.id}-{choice['id']}": meaning}
@@ -24,23 +24,25 @@ def choose(office, review, session, text, meaning):
 
 
 def test_nothing_is_saved_until_statuses_are_mapped_and_totals_confirmed(db_session, office):
-    review = bring(office, text=LIST, kind="initiatives")
+    review = upload_for_import(office, text=LIST, kind="initiatives")
     assert "Läses inte in Kolumnen ”Äskat 2026”" in review.words
-    assert "Välj vad ”Vilande” betyder" in press(office, review).words
+    assert "Välj vad ”Vilande” betyder" in submit_review(office, review).words
 
-    answered = choose(office, review, db_session, "Vilande", "yes")
-    mapped = choose(office, answered, db_session, "Äskat 2026", "2026")
-    assert "Kontrollera summorna" in press(office, answered).words  # those that it showed are old
+    answered = map_choice(office, review, db_session, "Vilande", "yes")
+    mapped = map_choice(office, answered, db_session, "Äskat 2026", "2026")
+    assert (
+        "Kontrollera summorna" in submit_review(office, answered).words
+    )  # those that it showed are old
     assert initiatives.list_all_initiatives(db_session) == []
 
-    press(office, mapped)
+    submit_review(office, mapped)
     names = sorted(initiative.name for initiative in initiatives.list_all_initiatives(db_session))
     assert names == ["Lotsen", "Trappan"]
     db_session.expire_all()
     assert db_session.execute(select(MovePart.source, MovePart.mapping)).all() == [({}, {})]
 
 
-def test_the_command_lists_what_it_leaves_and_takes_answers(app, tmp_path):
+def test_command_lists_unread_parts_and_accepts_mappings(app, tmp_path):
     (path := tmp_path / "insatser.csv").write_text(LIST)
 
     def run(*options):

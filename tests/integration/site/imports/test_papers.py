@@ -24,7 +24,7 @@ from app.meetings.legacy_minutes.models import EarlierParagraph
 from app.meetings.minutes.domain.terms import counter_name, series_of
 from app.site.archive import services as archive
 from tests.factories import cycle, office_files, people
-from tests.factories.moving import DATA, bring, press
+from tests.factories.moving import DATA, submit_review, upload_for_import
 
 MINUTES = DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx"
 SIGNED = DATA / "2-tidigare-protokoll" / "Styrelseprotokoll 250214 (justerat).pdf"
@@ -36,19 +36,21 @@ DECISIONS = "/sammantraden/beslut"
 HEAD = "Dnr;Ärendemening;Innehåll;Datum;I/U;Från/till\n"
 
 
-def move_in(client, *files, text=""):
-    return press(client, bring(client, *files, text=text, kind="register"))
+def import_register(client, *files, text=""):
+    return submit_review(client, upload_for_import(client, *files, text=text, kind="register"))
 
 
 def import_minutes(client, *files, text="", **changed):
-    return press(client, bring(client, *files, text=text, kind="minutes"), **changed)
+    return submit_review(
+        client, upload_for_import(client, *files, text=text, kind="minutes"), **changed
+    )
 
 
-def take_back(client, saved):
-    return client.post(f"{saved.request.path}/ta-tillbaka", follow_redirects=True)
+def undo_import(client, result_page):
+    return client.post(f"{result_page.request.path}/ta-tillbaka", follow_redirects=True)
 
 
-def next_paragraph(session) -> int:
+def next_paragraph_number(session) -> int:
     return (
         counters.get_last(
             session, counter_name(series_of(organisation.get_board(session).id, 2025))
@@ -57,7 +59,7 @@ def next_paragraph(session) -> int:
     )
 
 
-def page_of(session) -> str:
+def first_minutes_url(session) -> str:
     return f"/tidigare-protokoll/{legacy_minutes.list_minutes(session)[0].id}"
 
 
@@ -71,24 +73,24 @@ def files_on(page) -> list[str]:
 
 
 @pytest.mark.both_databases
-def test_minutes_are_kept_as_they_came_and_stand_in_lists_and_search(db_session, office):
+def test_minutes_are_stored_unchanged_and_appear_in_lists_and_search(db_session, office):
     import_minutes(office, MINUTES)
 
-    address = page_of(db_session)
-    page = office.get(address)
+    url = first_minutes_url(db_session)
+    page = office.get(url)
     assert "inte skrivet eller justerat i Klubba" in page.words
     assert "Göran Östensson, vice ordf., § 1-4, 6-7" in page.words
     assert "Tas ned 2025-03-17" in page.words
     assert page.tree.xpath("//article//tr[2]/td/text()") == ["Insatser", "4 800", "4 655"]
     assert decisions_on(page) == []
     assert "att godkänna årsredovisningen för 2024" in page.words
-    assert [office.get(one).data for one in files_on(page)] == [MINUTES.read_bytes()]
-    assert office.get(f"{address}/fil/999").status_code == 404
+    assert [office.get(file_url).data for file_url in files_on(page)] == [MINUTES.read_bytes()]
+    assert office.get(f"{url}/fil/999").status_code == 404
     assert "§§ 1–7, Kansliet" in office.get("/sammantraden").words
-    assert f"{address}#p5" in office.get(f"{DECISIONS}/2025").text
-    assert f"{address}#p5" in office.get("/sok?q=vägval").text
-    assert address in office.get("/diarium/nummer/Protokoll 2025-02-14", follow_redirects=True).text
-    assert next_paragraph(db_session) == 8
+    assert f"{url}#p5" in office.get(f"{DECISIONS}/2025").text
+    assert f"{url}#p5" in office.get("/sok?q=vägval").text
+    assert url in office.get("/diarium/nummer/Protokoll 2025-02-14", follow_redirects=True).text
+    assert next_paragraph_number(db_session) == 8
     assert db_session.scalar(select(OutboxMessage)) is None
     assert "feb" not in office.get("/oversikt").words + office.get("/anslagstavla").words
 
@@ -97,24 +99,26 @@ def test_the_same_file_is_kept_once_and_a_signed_copy_beside_it(db_session, offi
     first = import_minutes(office, MINUTES)
     assert (
         "Filen finns redan"
-        in bring(office, ("kopia.docx", MINUTES.read_bytes()), kind="minutes").words
+        in upload_for_import(office, ("kopia.docx", MINUTES.read_bytes()), kind="minutes").words
     )
 
     second = import_minutes(office, SIGNED, **{"0.last_number": "9"})
 
-    assert next_paragraph(db_session) == 10
+    assert next_paragraph_number(db_session) == 10
     assert len(legacy_minutes.list_minutes(db_session)) == 1
-    assert len(files_on(office.get(page_of(db_session)))) == 2
-    assert take_back(office, first).status_code == 422
-    take_back(office, second)
-    assert len(files_on(office.get(page_of(db_session)))) == 1
-    assert next_paragraph(db_session) == 8
+    assert len(files_on(office.get(first_minutes_url(db_session)))) == 2
+    assert undo_import(office, first).status_code == 422
+    undo_import(office, second)
+    assert len(files_on(office.get(first_minutes_url(db_session)))) == 1
+    assert next_paragraph_number(db_session) == 8
 
 
-def test_only_those_who_read_the_bodys_minutes_find_them(db_session, office, new_client, sign_in):
+def test_imported_minutes_are_visible_only_to_the_bodys_readers(
+    db_session, office, new_client, sign_in
+):
     people.create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
     import_minutes(office, text="Protokoll, arbetsutskottet 2025-03-03\n§ 1 Lokalfrågan")
-    address, board = page_of(db_session), organisation.get_board(db_session)
+    url, board = first_minutes_url(db_session), organisation.get_board(db_session)
     person = people.create_person(db_session)
     people.create_seat(db_session, person, Role.REGULAR, body=board)
     member, auditor, anybody = new_client(), new_client(), new_client()
@@ -124,8 +128,8 @@ def test_only_those_who_read_the_bodys_minutes_find_them(db_session, office, new
     def finds(client) -> list[bool]:
         lists = ("/sok?q=lokalfrågan", "/sammantraden", f"{DECISIONS}/2025")
         return [
-            client.get(address).status_code == 200,
-            *(address in client.get(one).text for one in lists),
+            client.get(url).status_code == 200,
+            *(url in client.get(list_url).text for list_url in lists),
         ]
 
     assert finds(auditor) == [True] * 4
@@ -144,7 +148,10 @@ def test_rule_o3_a_secret_paragraph_stays_in_the_file_which_the_board_does_not_g
     member = new_client()
     sign_in(member, people.create_login(db_session, person, password=None))
 
-    page, (file,) = member.get(page_of(db_session)), files_on(office.get(page_of(db_session)))
+    page, (file,) = (
+        member.get(first_minutes_url(db_session)),
+        files_on(office.get(first_minutes_url(db_session))),
+    )
 
     assert "§ 8 Sekretess" in page.words
     assert not any(word in page.text for word in ("Eva", "1212-1212", file))
@@ -152,9 +159,9 @@ def test_rule_o3_a_secret_paragraph_stays_in_the_file_which_the_board_does_not_g
     assert office.get(file).data == text.encode()
     assert "/tidigare-protokoll" not in office.get("/sok?q=klagomål").text
 
-    def reads_wages(who) -> list[bool]:
-        pages = page_of(db_session), "/sammantraden/beslut/2025", "/sok?q=9"
-        return ["Lön" in who.get(one).words for one in pages]
+    def reads_wages(reader) -> list[bool]:
+        pages = first_minutes_url(db_session), "/sammantraden/beslut/2025", "/sok?q=9"
+        return ["Lön" in reader.get(url).words for url in pages]
 
     assert reads_wages(member) == [True] * 3
     (minutes,) = legacy_minutes.list_minutes_of_year(db_session, 2025)
@@ -171,9 +178,9 @@ def test_a_scan_is_kept_with_four_facts_and_an_answer_about_secrecy(
 ):
     scan = BytesIO()
     Image.new("L", (20, 20)).save(scan, "PDF")
-    review = bring(office, ("Skannat 2025-02-14.pdf", scan.getvalue()), kind="minutes")
+    review = upload_for_import(office, ("Skannat 2025-02-14.pdf", scan.getvalue()), kind="minutes")
     assert "bild utan text" in review.words
-    review = press(office, review, **{"0.first_number": "1", "0.last_number": "7"})
+    review = submit_review(office, review, **{"0.first_number": "1", "0.last_number": "7"})
     assert "Skannat 2025-02-14.pdf: Fyll i sekretess i filen" in review.words
 
     for typed, refusal in (
@@ -181,15 +188,17 @@ def test_a_scan_is_kept_with_four_facts_and_an_answer_about_secrecy(
         ({"0.first_number": "1", "0.held_on": "2026-02-14"}, "ligger i framtiden"),
         ({"0.body": "Nämnden"}, "Organet Nämnden finns inte"),
     ):
-        review = press(office, review, **typed)
+        review = submit_review(office, review, **typed)
         assert refusal in review.words
-    press(office, review, **{"0.held_on": "2025-02-14", "0.body": "styrelsen"})
+    submit_review(office, review, **{"0.held_on": "2025-02-14", "0.body": "styrelsen"})
 
-    assert office.get(files_on(office.get(page_of(db_session)))[0]).data == scan.getvalue()
+    assert (
+        office.get(files_on(office.get(first_minutes_url(db_session)))[0]).data == scan.getvalue()
+    )
     [record] = register.list_records(db_session, db_session.scalars(select(Case.id)).one())
     assert bool(record.provision) is is_marked
-    assert "avläst" not in office.get(page_of(db_session)).words
-    assert next_paragraph(db_session) == 8
+    assert "avläst" not in office.get(first_minutes_url(db_session)).words
+    assert next_paragraph_number(db_session) == 8
 
 
 def test_the_series_continues_after_the_confirmed_paragraph_and_never_after_a_guess(
@@ -198,14 +207,14 @@ def test_the_series_continues_after_the_confirmed_paragraph_and_never_after_a_gu
     text = "Protokoll styrelsen 2025-02-14\n§ 1 Val\n§ 2 Utdrag\n§ 88 Bidrag"
     db_session.commit()
     command = app.test_cli_runner().invoke(args=["import", "minutes", "-"], input=text)
-    assert (command.exit_code, next_paragraph(db_session)) == (1, 1)
+    assert (command.exit_code, next_paragraph_number(db_session)) == (1, 1)
     assert ", 88 Bidrag: Osäkert" in command.stderr
     assert "Närvaron" in command.stderr
 
     import_minutes(office, text=text, **{"0.last_number": "3"})
 
-    assert next_paragraph(db_session) == 4
-    assert "§ 88 Bidrag" in office.get(page_of(db_session)).words
+    assert next_paragraph_number(db_session) == 4
+    assert "§ 88 Bidrag" in office.get(first_minutes_url(db_session)).words
 
 
 def test_the_review_lists_the_four_facts_of_every_file(office):
@@ -213,7 +222,7 @@ def test_the_review_lists_the_four_facts_of_every_file(office):
     files.append(("3.txt", "Presidiet 2025-03-14\n§ 3 Val".encode()))
     files.append(("2025-04-14.pdf", office_files.scan("Protokoll")))
 
-    rows = bring(office, *files, kind="minutes").tree.xpath("//table/tbody/tr")
+    rows = upload_for_import(office, *files, kind="minutes").tree.xpath("//table/tbody/tr")
 
     assert [[cell.text_content().strip() for cell in row] for row in rows] == [
         ["1.txt", "Styrelsen", "2025-01-14", "1–1", "Nämns inte", "Avläst"],
@@ -235,27 +244,25 @@ def test_the_search_calls_only_a_ticked_paragraph_a_decision(office):
     }
 
 
-def test_a_decision_is_one_only_while_somebody_has_ticked_it(
-    db_session, office, new_client, sign_in
-):
+def test_parsed_decision_counts_only_while_confirmed(db_session, office, new_client, sign_in):
     text = (
         "Protokoll styrelsen 2025-02-14\n§ 1 Val\nBeslut: att utse Bo\n§ 2 Lokal\nBeslut: att hyra"
     )
     import_minutes(office, text=text, **{"0-0.confirmed": "ja"})
-    address = page_of(db_session)
+    url = first_minutes_url(db_session)
 
     def list_decisions():
         return [row.clauses for row in legacy_minutes.list_decisions(db_session, 2025)]
 
     assert list_decisions() == [("att utse Bo",), ()]
-    first, second = (f"{address}/paragraf/{number}" for number in (1, 2))
+    first, second = (f"{url}/paragraf/{number}" for number in (1, 2))
     form = office.get(second).form()
     assert (form["decision"].strip(), "confirmed" in form) == ("att hyra", False)
     assert office.post(second, data=form | {"decision": "", "confirmed": "y"}).status_code == 422
     office.post(second, data=form | {"decision": "Lokalen hyrs.", "confirmed": "y"})
     office.post(second, data=form | {"confirmed": "y"})  # from an older page
     assert office.post(second, data=form | {"decision": "att köpa"}).status_code == 409
-    assert decisions_on(office.get(address)) == ["Beslut: att utse Bo", "Beslut: Lokalen hyrs."]
+    assert decisions_on(office.get(url)) == ["Beslut: att utse Bo", "Beslut: Lokalen hyrs."]
     office.post(first, data={k: v for k, v in office.get(first).form().items() if k != "confirmed"})
     assert list_decisions() == [(), ("Lokalen hyrs.",)]
 
@@ -265,7 +272,7 @@ def test_a_decision_is_one_only_while_somebody_has_ticked_it(
     auditor = new_client()
     sign_in(auditor, Role.AUDITOR)
     assert auditor.get(first).status_code == 403
-    assert first not in auditor.get(address).text
+    assert first not in auditor.get(url).text
 
 
 def test_a_decision_that_release_2_saved_opens_whole_and_survives_a_correction(db_session, office):
@@ -273,22 +280,24 @@ def test_a_decision_that_release_2_saved_opens_whole_and_survives_a_correction(d
     paragraph = db_session.scalars(select(EarlierParagraph)).one()
     paragraph.blocks, paragraph.background, paragraph.clauses = [], "Bakgrund", ["avslå", "bevilja"]
     db_session.commit()
-    address = page_of(db_session)
-    assert decisions_on(office.get(address)) == [
+    url = first_minutes_url(db_session)
+    assert decisions_on(office.get(url)) == [
         "Avläst ur filen, inte bekräftat som beslut: att avslå att bevilja"
     ]
 
-    form = office.get(f"{address}/paragraf/1").form()
-    office.post(f"{address}/paragraf/1", data=form | {"decision": "att bevilja", "confirmed": "y"})
+    form = office.get(f"{url}/paragraf/1").form()
+    office.post(f"{url}/paragraf/1", data=form | {"decision": "att bevilja", "confirmed": "y"})
 
-    page = office.get(address)
+    page = office.get(url)
     assert decisions_on(page) == ["Beslut: att bevilja"]
     assert "Bakgrund att avslå att bevilja" in page.words
 
 
-def test_rule_num_a_paragraph_that_was_given_here_is_refused(db_session, clock, client, sign_in):
+def test_rule_num_paragraph_number_already_used_in_klubba_is_refused(
+    db_session, clock, client, sign_in
+):
     world = people.create_world(db_session)
-    meeting, _ = cycle.frozen(db_session, world)
+    meeting, _ = cycle.create_frozen_minutes(db_session, world)
     sign_in(client, world.director)
 
     refused = import_minutes(
@@ -299,21 +308,23 @@ def test_rule_num_a_paragraph_that_was_given_here_is_refused(db_session, clock, 
     assert legacy_minutes.list_minutes(db_session) == []
 
 
-def test_the_years_archive_has_the_file_as_it_came(db_session, office, tmp_path):
+def test_year_archive_contains_the_original_imported_file(db_session, office, tmp_path):
     import_minutes(office, MINUTES)
     db_session.commit()
 
     assert archive.generate_missing_pdfs(2025) == 0
-    made = archive.export_package(db_session, year=2025, out=tmp_path)
+    exported = archive.export_package(db_session, year=2025, out=tmp_path)
 
-    assert made.package.missing == ()
-    assert [one.read_bytes() for one in made.path.rglob("original.*")] == [MINUTES.read_bytes()]
+    assert exported.package.missing == ()
+    assert [path.read_bytes() for path in exported.path.rglob("original.*")] == [
+        MINUTES.read_bytes()
+    ]
 
 
 @pytest.mark.both_databases
 def test_the_register_keeps_its_numbers_and_the_next_one_follows(db_session, office):
     import_minutes(office, MINUTES)
-    move_in(office, REGISTER)
+    import_register(office, REGISTER)
 
     listed = office.get("/diarium").words
     assert "Sent registrerat" not in listed
@@ -322,7 +333,7 @@ def test_the_register_keeps_its_numbers_and_the_next_one_follows(db_session, off
     assert "för sent" not in page
     assert "#p4" in office.get("/diarium/nummer/2025-07", follow_redirects=True).text
     assert register.get_case_by_number(db_session, "2025-13").confidentiality_provision
-    assert "Inget nytt" in move_in(office, PRINTED).words
+    assert "Inget nytt" in import_register(office, PRINTED).words
     assert register_services.open_case(db_session, actor=None, heading="Nytt").number == "2025-14"
 
 
@@ -330,15 +341,17 @@ def test_a_later_list_adds_only_what_is_new_and_a_number_of_another_case_is_refu
     db_session, office
 ):
     first = "2025/1;Remiss;Brev;2025-01-02;In;\n"
-    move_in(office, text=HEAD + first)
-    later = move_in(office, text=HEAD + first + "2025/1;Remiss;Svar;2025-02-02;Ut;Regionen\n")
+    import_register(office, text=HEAD + first)
+    later = import_register(
+        office, text=HEAD + first + "2025/1;Remiss;Svar;2025-02-02;Ut;Regionen\n"
+    )
     case = register.get_case_by_number(db_session, "2025/1")
-    assert [one.counterpart for one in register.list_records(db_session, case.id)] == [
+    assert [record.counterpart for record in register.list_records(db_session, case.id)] == [
         "Framgår inte",
         "Regionen",
     ]
 
-    refused = move_in(
+    refused = import_register(
         office,
         text=HEAD + "2025/1;Annat;Avtal;250302;Uppr;\n2025-22;A;;;;\n2025-23;B;;;;",
     )
@@ -346,45 +359,54 @@ def test_a_later_list_adds_only_what_is_new_and_a_number_of_another_case_is_refu
     assert "Fyll i när ärendet öppnades" in refused.words
     assert "redan valt mönstret" in refused.words
 
-    take_back(office, later)
-    assert [one.content for one in register.list_records(db_session, case.id)] == ["Brev"]
+    undo_import(office, later)
+    assert [record.content for record in register.list_records(db_session, case.id)] == ["Brev"]
 
 
 @pytest.mark.both_databases
-def test_rule_o7_what_is_taken_back_is_struck_and_can_come_again(db_session, office):
-    saved = move_in(office, REGISTER, MINUTES, GRANTS, CALENDAR)
-    address, case = page_of(db_session), register.get_case_by_number(db_session, "2025-02")
+def test_rule_o7_undone_cases_are_voided_and_can_be_imported_again(db_session, office):
+    saved = import_register(office, REGISTER, MINUTES, GRANTS, CALENDAR)
+    minutes_url, case = (
+        first_minutes_url(db_session),
+        register.get_case_by_number(db_session, "2025-02"),
+    )
     assert audit_chain.seal_new_rows(db_session)
 
-    assert take_back(office, saved).status_code == 200
+    assert undo_import(office, saved).status_code == 200
 
     assert not audit_chain.verify(db_session).findings
-    assert [office.get(one).status_code for one in (address, f"/diarium/{case.id}")] == [404, 404]
+    assert [office.get(url).status_code for url in (minutes_url, f"/diarium/{case.id}")] == [
+        404,
+        404,
+    ]
     assert register.list_unvoided_cases(db_session) == []
     assert db_session.get_one(Case, case.id).struck_at
     assert "makulerade det importerade ärendet 2025-02" in office.get("/diarium/logg-2025.csv").text
     assert "Remiss" not in office.get("/sok?q=översyn").words + office.get("/diarium").words
-    assert (next_paragraph(db_session), counters.get_last(db_session, "case:2025")) == (1, 0)
+    assert (next_paragraph_number(db_session), counters.get_last(db_session, "case:2025")) == (1, 0)
     assert organisation.get_charter(db_session).case_pattern == "{year}/{serial:04d}"
     assert "från {år}-{nummer:2} till {år}/{nummer:4}" in office.get("/forbundet").words
 
-    move_in(office, PRINTED, MINUTES)
-    assert (next_paragraph(db_session), counters.get_last(db_session, "case:2025")) == (8, 13)
+    import_register(office, PRINTED, MINUTES)
+    assert (next_paragraph_number(db_session), counters.get_last(db_session, "case:2025")) == (
+        8,
+        13,
+    )
 
 
-def test_numbers_given_since_stay_given_and_a_case_in_use_keeps_the_import(db_session, office):
-    saved = move_in(office, REGISTER)
+def test_undo_keeps_later_numbers_and_is_blocked_by_a_case_in_use(db_session, office):
+    saved = import_register(office, REGISTER)
     register_services.open_case(db_session, actor=None, heading="Nytt")
-    take_back(office, saved)
+    undo_import(office, saved)
     assert counters.get_last(db_session, "case:2025") == 14
 
-    saved = move_in(office, REGISTER)
+    saved = import_register(office, REGISTER)
     case = register.get_case_by_number(db_session, "2025-07")
     register_services.register_record(
         db_session, actor=None, case_id=case.id, content="Ny", dated=date(2025, 11, 3)
     )
 
-    assert "2025-07 har fått en ny handling" in take_back(office, saved).words
+    assert "2025-07 har fått en ny handling" in undo_import(office, saved).words
     with pytest.raises(DomainError, match="built_on"):
         register_services.void_imported(db_session, actor=None, case_ids=[case.id])
 
@@ -392,7 +414,7 @@ def test_numbers_given_since_stay_given_and_a_case_in_use_keeps_the_import(db_se
 def test_two_meetings_of_a_day_stay_two_and_a_number_outside_any_series_is_kept(db_session, office):
     for number in (1, 2):
         import_minutes(office, text=f"Protokoll styrelsen 2025-02-14\n§ {number} Val")
-    move_in(office, text=HEAD + "A;Avtal;Original;2025-01-02;Uppr;")
+    import_register(office, text=HEAD + "A;Avtal;Original;2025-01-02;Uppr;")
 
     numbers = [case.number for case in register.list_unvoided_cases(db_session)]
     assert numbers == ["Protokoll 2025-02-14", "Protokoll 2025-02-14 (2)", "A"]
@@ -407,7 +429,7 @@ def test_two_meetings_of_a_day_stay_two_and_a_number_outside_any_series_is_kept(
 def test_an_old_register_does_not_change_how_this_years_cases_are_numbered(db_session, office):
     first = register_services.open_case(db_session, actor=None, heading="Årets första")
 
-    move_in(office, text="Dnr;Datum;I/U;Ärende\n19-006;2019-03-03;Uppr;Plan")
+    import_register(office, text="Dnr;Datum;I/U;Ärende\n19-006;2019-03-03;Uppr;Plan")
 
     assert register.find_case(db_session, "19-006")
     assert (

@@ -38,7 +38,7 @@ def member(db_session, world):
     return user
 
 
-def test_everybody_reads_who_is_responsible_and_whom_to_ask(
+def test_privacy_notice_names_the_controller_and_contact(
     client, new_client, world, sign_in, db_session
 ):
     sign_in(client, world.director)
@@ -46,75 +46,87 @@ def test_everybody_reads_who_is_responsible_and_whom_to_ask(
     typed = {"data_protection_officer": "Siv Ek\nombud@alvbygden.example"}
     assert client.post("/forbundet/installningar", data=form | typed).status_code == 303
 
-    told = new_client().get("/personuppgifter").words
+    notice_text = new_client().get("/personuppgifter").words
 
-    assert "är personuppgiftsansvarigt" in told
-    assert "Siv Ek" in told
-    assert "Integritetsskyddsmyndigheten" in told
+    assert "är personuppgiftsansvarigt" in notice_text
+    assert "Siv Ek" in notice_text
+    assert "Integritetsskyddsmyndigheten" in notice_text
 
 
-def test_somebody_reads_and_takes_home_all_that_is_stored_about_them(client, sign_in, member):
+def test_user_can_view_and_download_their_own_data(client, sign_in, member):
     sign_in(client, member)
 
     page = client.get("/personuppgifter/mina")
     book = openpyxl.load_workbook(BytesIO(client.get("/personuppgifter/mina.xlsx").data))
 
-    told = [cell for row in book.active.iter_rows(values_only=True) for cell in row]
+    cells = [cell for row in book.active.iter_rows(values_only=True) for cell in row]
     for words in (member.person.family_name, member.email, "Fråga om hyran", "ledamot"):
         assert words in page.words
-        assert words in told
+        assert words in cells
     assert "Inte svarat på kallelsen till: 2017-02-24" in page.words
 
 
 @pytest.mark.both_databases
-def test_letters_to_a_former_address_are_in_the_copy_until_it_was_left(
+def test_export_includes_emails_to_a_former_address_until_it_changed(
     db_session, world, clock, client, sign_in
 ):
     person, old = create_person(db_session, "Gun Gäst", email="gun@a.example"), "gun@a.example"
-    about = {"recipient": old, "body": "Hej", "subject_type": "person", "subject_id": person.id}
-    queue_mail(db_session, heading="Till Gun", **about).sent_at = clock.move(days=1)
+    email_args = {
+        "recipient": old,
+        "body": "Hej",
+        "subject_type": "person",
+        "subject_id": person.id,
+    }
+    queue_mail(db_session, heading="Till Gun", **email_args).sent_at = clock.move(days=1)
     facts = PersonFacts(given_name="Gun", family_name="Gäst", email="gun@b.example")
-    who = {"actor": cycle.office(world), "person_id": person.id, "version": person.version_id}
-    edit_person(db_session, **who, facts=facts)
+    person_args = {
+        "actor": cycle.office(world),
+        "person_id": person.id,
+        "version": person.version_id,
+    }
+    edit_person(db_session, **person_args, facts=facts)
     clock.move(days=1)
-    queue_mail(db_session, heading="Till efterträdaren", **about)
+    queue_mail(db_session, heading="Till efterträdaren", **email_args)
     sign_in(client, world.director)
 
-    told = client.post(f"/personuppgifter/om/{person.id}", data={"som": "sida"}).words
+    export_text = client.post(f"/personuppgifter/om/{person.id}", data={"som": "sida"}).words
 
-    assert "Till Gun" in told
-    assert "ändrade uppgifterna om Gun Gäst" in told
-    assert "Till efterträdaren" not in told
+    assert "Till Gun" in export_text
+    assert "ändrade uppgifterna om Gun Gäst" in export_text
+    assert "Till efterträdaren" not in export_text
 
 
-def test_the_office_takes_out_the_copy_for_one_without_login_and_the_log_says_so(
+def test_office_export_for_a_person_without_login_is_logged(
     client, sign_in, db_session, world, member
 ):
-    asks = create_person(db_session, "Gun Gäst", email="gun@alvbygden.example")
+    requester = create_person(db_session, "Gun Gäst", email="gun@alvbygden.example")
     queue_mail(
         db_session,
         recipient="Gun@alvbygden.example",
         heading="Svar på din fråga",
         body="Hej",
         subject_type="person",
-        subject_id=asks.id,
+        subject_id=requester.id,
     )
     sign_in(client, world.director)
-    address = f"/personuppgifter/om/{asks.id}"
+    url = f"/personuppgifter/om/{requester.id}"
 
-    assert "Svar på din fråga" not in client.get(address).words
-    shown = client.post(address, data={"som": "sida"})
-    file = client.post(address, data={"som": "fil"})
+    assert "Svar på din fråga" not in client.get(url).words
+    page = client.post(url, data={"som": "sida"})
+    file = client.post(url, data={"som": "fil"})
 
-    assert "Svar på din fråga" in shown.words
+    assert "Svar på din fråga" in page.words
     assert file.data.startswith(b"PK")
-    said = "tog fram en kopia av det som finns lagrat om Gun Gäst"
-    assert [row.sentence for row in audit_log.list_entries(db_session, asks)][:2] == [said, said]
+    log_sentence = "tog fram en kopia av det som finns lagrat om Gun Gäst"
+    assert [row.sentence for row in audit_log.list_entries(db_session, requester)][:2] == [
+        log_sentence,
+        log_sentence,
+    ]
     others = client.post(f"/personuppgifter/om/{member.person_id}", data={"som": "sida"})
     assert "Fråga om hyran" not in others.words
 
 
-def test_nobody_else_takes_out_a_copy(client, sign_in, world, member):
+def test_member_cannot_export_another_persons_data(client, sign_in, world, member):
     sign_in(client, member)
 
     assert client.get(f"/personuppgifter/om/{world.director.person_id}").status_code == 403
@@ -123,54 +135,58 @@ def test_nobody_else_takes_out_a_copy(client, sign_in, world, member):
 def test_the_copy_names_the_applications_where_somebody_is_a_contact(
     client, sign_in, db_session, world, member
 ):
-    made = create_application(db_session)
+    application = create_application(db_session)
     contact = {"role": "contact", "name": "K. Berg", "email": member.email, "telephone": "0920-1"}
     contacts = db_session.query(ApplicationSection).filter_by(
-        application_id=made.id, key="contacts"
+        application_id=application.id, key="contacts"
     )
     contacts.one().content = {"people": [contact]}
     audit_log.record(
         db_session,
         actor=Actor(member.id, member.person_id, "K. Berg"),
         action="application.section_saved",
-        subject=made,
+        subject=application,
         sentence="skrev i delen Budget",
     )
     sign_in(client, member)
 
-    told = client.get("/personuppgifter/mina").words
+    export_text = client.get("/personuppgifter/mina").words
 
-    assert "Ansökan Vägen vidare Uppgift Kontaktperson Namn K. Berg Telefon 0920-1" in told
-    assert "skrev i delen Budget Ansökan Vägen vidare" in told
+    assert "Ansökan Vägen vidare Uppgift Kontaktperson Namn K. Berg Telefon 0920-1" in export_text
+    assert "skrev i delen Budget Ansökan Vägen vidare" in export_text
 
 
 def test_the_office_finds_somebody_who_is_only_a_contact_in_an_application(
     client, sign_in, db_session, world, member
 ):
-    made = create_application(db_session)
+    application = create_application(db_session)
     contacts = db_session.query(ApplicationSection).filter_by(
-        application_id=made.id, key="contacts"
+        application_id=application.id, key="contacts"
     )
     other = {"role": "contact", "name": "Åke Östberg", "email": "ake@kommun.example"}
-    own = {"role": "contact", "name": member.person.name, "email": "annan@kommun.example"}
-    contacts.one().content = {"people": [other, own]}
+    member_contact = {
+        "role": "contact",
+        "name": member.person.name,
+        "email": "annan@kommun.example",
+    }
+    contacts.one().content = {"people": [other, member_contact]}
     queue_mail(
         db_session,
         recipient="ake@kommun.example",
         heading="Svar på din fråga",
         body="Hej",
         subject_type="application",
-        subject_id=made.id,
+        subject_id=application.id,
     )
     sign_in(client, world.director)
-    address = "/personuppgifter/om"
-    assert f'href="{address}"' in client.get("/forbundet/personer").text
+    url = "/personuppgifter/om"
+    assert f'href="{url}"' in client.get("/forbundet/personer").text
 
-    by_name = client.post(address, data={"name": "åke  östberg", "email": ""})
-    by_address = client.post(address, data={"name": "Å. Ö", "email": "Ake@Kommun.example"})
-    as_file = client.post(address, data={"name": "Åke", "email": "", "som": "fil"})
-    in_list = client.post(address, data={"name": member.person.name, "email": ""})
-    nobody = client.post(address, data={"name": "Ingen Alls", "email": ""})
+    by_name = client.post(url, data={"name": "åke  östberg", "email": ""})
+    by_address = client.post(url, data={"name": "Å. Ö", "email": "Ake@Kommun.example"})
+    as_file = client.post(url, data={"name": "Åke", "email": "", "som": "fil"})
+    in_list = client.post(url, data={"name": member.person.name, "email": ""})
+    nobody = client.post(url, data={"name": "Ingen Alls", "email": ""})
 
     assert "Namn Åke Östberg" in by_name.words.replace(":", "")
     assert "Svar på din fråga" not in by_name.words
@@ -179,7 +195,9 @@ def test_the_office_finds_somebody_who_is_only_a_contact_in_an_application(
     assert "Står i listan över personer" in in_list.words
     assert "annan@kommun.example" in in_list.words
     assert "Inget mer hittades" in nobody.words
-    said = "tog fram en kopia av det som finns lagrat om åke östberg"
-    assert said in [row.sentence for row in audit_log.list_entries(db_session, world.association)]
-    whole = client.post(f"/personuppgifter/om/{member.person_id}", data={"som": "sida"})
-    assert "annan@kommun.example" in whole.words
+    log_sentence = "tog fram en kopia av det som finns lagrat om åke östberg"
+    assert log_sentence in [
+        row.sentence for row in audit_log.list_entries(db_session, world.association)
+    ]
+    full_export = client.post(f"/personuppgifter/om/{member.person_id}", data={"som": "sida"})
+    assert "annan@kommun.example" in full_export.words

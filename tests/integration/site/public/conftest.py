@@ -14,7 +14,7 @@ from tests.factories import board, cycle
 @pytest.fixture
 def granted(db_session, world):
     """An application that got 600 000 kr, in minutes that are attested and on the board."""
-    return board.decided(db_session, world)
+    return board.create_decided_application(db_session, world)
 
 
 @pytest.fixture
@@ -27,16 +27,18 @@ def meeting(db_session, granted):
 def publish(db_session, world, meeting):
     """Publish the minutes with everything masked that the program finds."""
 
-    def do(**by_hand):
+    def mask_and_publish(**by_hand):
         office = cycle.office(world)
-        about = {"actor": office, "meeting_id": meeting.id}
+        meeting_args = {"actor": office, "meeting_id": meeting.id}
         if by_hand:
-            public_minutes.mask_by_hand(db_session, **about, **by_hand)
+            public_minutes.mask_by_hand(db_session, **meeting_args, **by_hand)
         treatment = public_minutes.load_masking_review(db_session, meeting.id)
-        for one in treatment.left:
-            public_minutes.decide_finding(db_session, key=one.key, verdict=Verdict.MASK, **about)
+        for finding in treatment.left:
+            public_minutes.decide_finding(
+                db_session, key=finding.key, verdict=Verdict.MASK, **meeting_args
+            )
         sha256 = public_minutes.load_masking_review(db_session, meeting.id).sha256
-        public_minutes.publish_minutes(db_session, sha256=sha256, unpublish_on=None, **about)
+        public_minutes.publish_minutes(db_session, sha256=sha256, unpublish_on=None, **meeting_args)
         db_session.flush()
 
-    return do
+    return mask_and_publish

@@ -16,12 +16,12 @@ from app.kernel.http import rate_limits
 from tests.factories.applications import create_application
 
 
-def lower(monkeypatch, module, name, most=2):
+def lower_limit(monkeypatch, module, name, most=2):
     monkeypatch.setattr(module, name, replace(getattr(module, name), most=most))
 
 
-def post_from(client, address, path, **data):
-    return client.post(path, data=data, environ_base={"REMOTE_ADDR": address}).status_code
+def post_from(client, ip_address, path, **data):
+    return client.post(path, data=data, environ_base={"REMOTE_ADDR": ip_address}).status_code
 
 
 def test_forgotten_passwords_are_counted_by_network_and_by_login(client, world, clock, outbox):
@@ -44,7 +44,7 @@ def test_sign_ups_are_counted_by_ipv6_network_and_for_the_installation(
     facts = CallFacts("Medel", "Text", "", date(2017, 1, 1), None, open_to_all=True)
     call = create_call(db_session, actor=director, facts=facts)
     publish_call(db_session, actor=director, call_id=call.id)
-    lower(monkeypatch, calls, "SIGN_UPS_IN_ALL", 11)
+    lower_limit(monkeypatch, calls, "SIGN_UPS_IN_ALL", 11)
 
     def sign_up(address):
         name = {"given_name": "Nora", "family_name": "Ny", "email": f"{len(outbox())}@a.example"}
@@ -61,8 +61,8 @@ def test_searches_and_seal_checks_are_limited_except_for_the_office(
     office, new_client, clock, monkeypatch
 ):
     visitor = new_client()
-    lower(monkeypatch, rate_limits, "SEARCHES")
-    lower(monkeypatch, rate_limits, "SEAL_CHECKS", 1)
+    lower_limit(monkeypatch, rate_limits, "SEARCHES")
+    lower_limit(monkeypatch, rate_limits, "SEAL_CHECKS", 1)
     searches = ["/sok?q=bron", "/protokoll?sok=bron", "/sok?q=bron"]
 
     assert [visitor.get(path).status_code for path in searches] == [200, 200, 429]
@@ -83,12 +83,12 @@ def test_an_applicant_has_a_daily_number_of_questions_comments_and_submissions(
 ):
     applicant = sign_in(client, Role.APPLICANT)
     draft = create_application(db_session)
-    at = {"actor": applicant, "application_id": draft.id}
+    draft_args = {"actor": applicant, "application_id": draft.id}
     for name, most in (("QUESTIONS", 1), ("COMMENTS", 1), ("SUBMISSIONS", 1)):
-        lower(monkeypatch, limits, name, most)
+        lower_limit(monkeypatch, limits, name, most)
     acts = [
-        lambda: questions.ask_question(db_session, **at, text="Hur?"),
-        lambda: collaborators.add_comment(db_session, **at, key="initiative", text="Bra."),
+        lambda: questions.ask_question(db_session, **draft_args, text="Hur?"),
+        lambda: collaborators.add_comment(db_session, **draft_args, key="initiative", text="Bra."),
         lambda: submissions.submit_application(
             db_session, actor=applicant, application_id=create_application(db_session).id
         ),

@@ -33,7 +33,7 @@ from app.reporting.surveys.domain import SurveyState
 from app.reporting.surveys.services import designing
 from app.site.web_register import queries as web_register
 from tests.factories import reports, year_documents
-from tests.factories.surveys import drafted, page_of
+from tests.factories.surveys import build_link_path, create_draft_survey
 from tests.support import people
 from tests.support.html_client import Page
 
@@ -51,9 +51,9 @@ def open_browser(app, name=None):
     return browser
 
 
-def submit(browser, address, action=None, **values):
+def submit(browser, url, action=None, **values):
     """Send a page's form as it is prefilled, with some values changed."""
-    return browser.post(action or address, data=browser.get(address).form(action) | values)
+    return browser.post(action or url, data=browser.get(url).form(action) | values)
 
 
 def read_text(response):
@@ -64,28 +64,28 @@ def read_text(response):
     return re.sub(r"<[^>]+>", "", xml)
 
 
-def crawl(app, browser, starts, words, *, per_route=1000):
+def crawl_for_leaks(app, browser, starts, words, *, per_route=1000):
     """Follow every link, and return the URLs that show any of the words."""
     urls, visits = app.url_map.bind("localhost"), Counter()
-    waiting, seen, leaks = list(starts), set(starts), []
-    for address in waiting:
+    queue, seen_urls, leaks = list(starts), set(starts), []
+    for url in queue:
         try:
-            endpoint, _ = urls.match(urlsplit(address).path)
+            endpoint, _ = urls.match(urlsplit(url).path)
         except HTTPException:
             continue
         visits[endpoint] += 1
-        if visits[endpoint] > per_route and address not in starts:
+        if visits[endpoint] > per_route and url not in starts:
             continue
-        response = browser.get(address, follow_redirects=True)
+        response = browser.get(url, follow_redirects=True)
         text = read_text(response)
         response.close()
         if any(word in text for word in words):
-            leaks.append(address)
+            leaks.append(url)
         for href in re.findall(r'<a [^>]*href="([^"#]+)', text):
-            link = urljoin(address, href.replace("&amp;", "&"))
-            if link.startswith("/") and link not in seen:
-                seen.add(link)
-                waiting.append(link)
+            link = urljoin(url, href.replace("&amp;", "&"))
+            if link.startswith("/") and link not in seen_urls:
+                seen_urls.add(link)
+                queue.append(link)
     return leaks
 
 
@@ -95,9 +95,9 @@ def find_initiative(app, name):
         return row.id, row.case_id
 
 
-def mark(app, office, name):
-    address = f"/diarium/{find_initiative(app, name)[1]}/sekretess"
-    assert submit(office, address, provision="26 kap. 1 § OSL").status_code == 303
+def mark_confidential(app, office, name):
+    url = f"/diarium/{find_initiative(app, name)[1]}/sekretess"
+    assert submit(office, url, provision="26 kap. 1 § OSL").status_code == 303
 
 
 def test_no_public_page_or_document_names_a_marked_initiative(demonstrated):
@@ -108,10 +108,10 @@ def test_no_public_page_or_document_names_a_marked_initiative(demonstrated):
     assert all(NAME in read_text(visitor.get(address)) for address in public)
     assert all(NAME in read_text(office.get(address)) for address in to_publish)
 
-    mark(demonstrated, office, NAME)
+    mark_confidential(demonstrated, office, NAME)
 
     starts = ["/", "/resultat", "/arsredovisningar", "/sok?q=stegen", *public]
-    assert crawl(demonstrated, visitor, starts, [NAME]) == []
+    assert crawl_for_leaks(demonstrated, visitor, starts, [NAME]) == []
     # Other minutes only name it in a table, and publishing them again asks about that.
     with demonstrated.app_context():
         meeting = db.session().scalar(select(Meeting).filter_by(held_on=date(2018, 7, 13)))
@@ -127,7 +127,7 @@ def test_no_public_page_or_document_names_a_marked_initiative(demonstrated):
         assert (response.status_code, NAME in read_text(response)) == (200, False), address
 
 
-def test_frozen_documents_leave_the_web_at_a_mark_and_return_only_with_a_reason(
+def test_marking_a_case_unpublishes_frozen_documents_until_a_reason_is_given(
     office, new_client, db_session, world, director, outbox
 ):
     initiative = reports.create_initiative(db_session, director, NAME, year=2016)
@@ -139,7 +139,7 @@ def test_frozen_documents_leave_the_web_at_a_mark_and_return_only_with_a_reason(
     db_session.expire_all()
     goals.make_final(db_session, actor=director, plan=plan)
     indicators.choose_public(db_session, actor=director, year=2016, keys=["socialt-bokslut-1"])
-    year_documents.signed(db_session, world)
+    year_documents.create_signed_report(db_session, world)
     report, visitor = "/aret/2016/arsredovisning", new_client()
     public_report, publish = "/arsredovisningar/2016/arsredovisning", f"{report}/publicera"
     assert submit(office, report, publish).status_code == 303
@@ -200,10 +200,13 @@ def test_notes_on_money_in_a_marked_case_are_closed_to_the_board(demonstrated):
     substitute = open_browser(demonstrated, "rolf")
     assert all(NOTE in read_text(substitute.get(address)) for address in starts)
 
-    mark(demonstrated, office, NAME)
+    mark_confidential(demonstrated, office, NAME)
 
     assert (
-        crawl(demonstrated, substitute, [*starts, "/oversikt"], [NOTE], per_route=PER_ROUTE) == []
+        crawl_for_leaks(
+            demonstrated, substitute, [*starts, "/oversikt"], [NOTE], per_route=PER_ROUTE
+        )
+        == []
     )
     assert all(substitute.get(address).status_code == 200 for address in starts)
     for name in ("helena", "margareta", "fatima"):
@@ -214,7 +217,7 @@ def test_notes_on_money_in_a_marked_case_are_closed_to_the_board(demonstrated):
 def test_a_personnummer_is_refused_in_the_public_texts_of_calls_and_surveys(db_session, director):
     text = "Fråga 19121212-1212"
     facts = calls.CallFacts("Medel", "Text", "", date(2017, 1, 1), None, open_to_all=True)
-    survey = drafted(db_session, director).survey
+    survey = create_draft_survey(db_session, director).survey
     details = {"version": survey.version_id, "year": 2017, "title": "Enkät", "last_day": None}
     question = replace(survey.questions[0], help=text)
     acts = {
@@ -245,7 +248,7 @@ def test_the_web_register_masks_a_secret_name_in_another_cases_record(db_session
     assert contents - {""} == {f"Inbjudan till {UNNAMED}"}
 
 
-def test_surveys_and_calls_stop_naming_an_initiative_at_the_mark(
+def test_surveys_and_calls_stop_naming_a_confidential_initiative(
     office, new_client, db_session, director
 ):
     initiative = reports.create_initiative(db_session, director, NAME, year=2017)
@@ -253,7 +256,7 @@ def test_surveys_and_calls_stop_naming_an_initiative_at_the_mark(
     facts = calls.CallFacts(f"Efter {NAME}", text, text, date(2017, 1, 1), None, open_to_all=True)
     call = calls.create_call(db_session, actor=director, facts=facts)
     calls.publish_call(db_session, actor=director, call_id=call.id)
-    survey = drafted(db_session, director).survey
+    survey = create_draft_survey(db_session, director).survey
     details = {"version": survey.version_id, "year": 2017, "title": NAME, "last_day": None}
     surveys.update_details(db_session, actor=director, survey=survey, intro=text, **details)
     link = surveys.create_invitation(
@@ -265,7 +268,7 @@ def test_surveys_and_calls_stop_naming_an_initiative_at_the_mark(
     addresses = [f"/svara/{link.code}", "/sok-medel", page, "/sok?q=efterfrågar"]
     addresses += [f"{page}/{part}" for part in ("ansok", "brevet", "fragor", "blankett.docx")]
     requests = [(visitor, address) for address in addresses]
-    requests.append((office, f"{page_of(link)}/blankett.docx"))
+    requests.append((office, f"{build_link_path(link)}/blankett.docx"))
 
     def list_naming():
         return [path for who, path in requests if "stegen" in read_text(who.get(path)).lower()]

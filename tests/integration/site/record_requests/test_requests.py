@@ -111,7 +111,9 @@ def test_an_anonymous_request_is_a_task_from_its_first_day_until_it_is_answered(
     assert office.get(PATH).status_code == office.get(page).status_code == 200
 
 
-def test_a_part_goes_as_the_masked_copy_and_never_as_the_original(office, add_record, ask, outbox):
+def test_partial_release_sends_the_masked_copy_and_never_the_original(
+    office, add_record, ask, outbox
+):
     request, page = ask(add_record("Intyg", "Anna är sjuk"))
     copy = {"outcome": "partly_given", "file": (BytesIO(b"XXX"), "maskad.txt")}
 
@@ -125,7 +127,7 @@ def test_a_part_goes_as_the_masked_copy_and_never_as_the_original(office, add_re
 
 
 @pytest.mark.parametrize("is_marked", [True, False], ids=["mark", "personnummer"])
-def test_secrecy_is_tried_anew_at_every_request(
+def test_secrecy_is_assessed_again_for_every_request(
     office, db_session, director, add_record, ask, outbox, is_marked
 ):
     record = add_record("Intyg", "Intyg" if is_marked else "Gäller 121212-1212")
@@ -142,7 +144,9 @@ def test_secrecy_is_tried_anew_at_every_request(
         assert len(outbox()) == sent + 1
 
 
-def test_what_cannot_be_attached_is_handed_over(office, add_record, ask, outbox, monkeypatch):
+def test_paper_or_oversized_records_must_be_delivered_by_hand(
+    office, add_record, ask, outbox, monkeypatch
+):
     paper, large = add_record("Brev"), add_record("Bok", "Lång text")
     request, page = ask(paper, large)
     form = BY_EMAIL | {"outcome": "given", "record_ids": [paper.id, large.id]}
@@ -212,9 +216,9 @@ def test_the_decision_can_be_a_signed_paragraph(office, db_session, world, direc
     meeting = meetings.create_meeting(db_session, world)
     item = {"heading": "Utlämnande", "kind": ItemKind.DECISION, "case_id": request.case_id}
     add_item(db_session, actor=director, meeting=meeting, clauses=["avslå begäran"], **item)
-    board.opened(db_session, world, meeting)
+    board.summon_and_open(db_session, world, meeting)
     assert queries.list_decisions(db_session, request.case_id) == []
-    board.attested(db_session, world, meeting)
+    board.close_and_attest(db_session, world, meeting)
     (decision,) = queries.list_decisions(db_session, request.case_id)
 
     form = office.get(f"{page}/beslut").form() | DECISION | {"decision_key": decision.key}
@@ -239,7 +243,7 @@ def test_a_record_is_not_erased_while_a_request_waits_and_is_listed_as_erased_af
 ):
     lease, paper = add_record("Hyresavtal", "Hyra"), add_record("Brev")
     request, page = ask(lease, paper)
-    own = {"actor": director, "ground": GROUND}
+    erase_args = {"actor": director, "ground": GROUND}
     for service, target in (
         (erasure.erase_record, {"record_id": paper.id}),
         (erasure.erase_record, {"record_id": lease.id}),
@@ -249,11 +253,11 @@ def test_a_record_is_not_erased_while_a_request_waits_and_is_listed_as_erased_af
         ),
     ):
         with pytest.raises(DomainError) as refusal:
-            service(db_session, **target, **own)
+            service(db_session, **target, **erase_args)
         assert refusal.value.details == {"reason": Protection.REQUESTED.value}
 
     office.post(f"{page}/svar", data=REFUSAL)
-    erasure.erase_record(db_session, record_id=lease.id, **own)
+    erasure.erase_record(db_session, record_id=lease.id, **erase_args)
 
     assert queries.list_records(db_session, request.id) == [paper]
     assert queries.list_erased_records(db_session, request.id) == [lease]

@@ -37,7 +37,7 @@ from tests.factories.applications import create_application, full_answers
 from tests.factories.people import PASSWORD, actor_for
 from tests.support import traces
 from tests.support.oidc_provider import bind
-from tests.support.second_factor import strong
+from tests.support.second_factor import build_signing_credentials
 
 PATH = "/diarium/gallringsplan"
 TERM = Term(2, "Styrelsen, § 12", date(2017, 1, 20))
@@ -74,7 +74,7 @@ def dispose_all(db_session, world, director, clock):
         assert due.list_due_items(db_session, key, term) == []
         clock.stop(f"{2018 + term.years}-01-01T00:30")
         ids = [item.id for item in due.list_due_items(db_session, key, term)]
-        credentials = strong(db_session, world.director, PASSWORD)
+        credentials = build_signing_credentials(db_session, world.director, PASSWORD)
         disposing.dispose_items(
             db_session, actor=director, key=key, item_ids=ids, credentials=credentials
         )
@@ -86,7 +86,7 @@ def dispose_all(db_session, world, director, clock):
     return dispose
 
 
-def test_rule_o7_nothing_goes_without_a_term_and_a_person(
+def test_rule_o7_nothing_is_erased_without_a_term_and_a_confirmation(
     office, db_session, world, director, sign_in, clock, add_letter, outbox
 ):
     letter, spared = add_letter(f"Brev från {NAME}"), add_letter()
@@ -104,7 +104,7 @@ def test_rule_o7_nothing_goes_without_a_term_and_a_person(
     assert db_session.scalars(select(Erasure)).all() == []
 
     sign_in(office, world.director)
-    credentials = strong(db_session, world.director, PASSWORD)
+    credentials = build_signing_credentials(db_session, world.director, PASSWORD)
     assert "item_ids" not in office.get(page).form()  # nothing is ticked for the person
     for fault in ({"item_ids": []}, {"item_ids": ongoing.id}, {"code": "000000"}):
         form = credentials | {"item_ids": letter.id} | fault
@@ -166,7 +166,7 @@ def test_one_table_gives_the_documents_and_the_privacy_notice(office, db_session
         assert ("Gallras 2 år" in words) == (name == "dokumenthanteringsplan")  # a proposal
 
 
-def test_a_summons_goes_and_its_annexes_stay(db_session, world, dispose_all):
+def test_summons_is_erased_and_its_annexes_are_kept(db_session, world, dispose_all):
     meeting = meetings.create_seed_meeting(db_session, world)
     meetings.send_summons(db_session, world, meeting)
 
@@ -176,7 +176,7 @@ def test_a_summons_goes_and_its_annexes_stay(db_session, world, dispose_all):
     assert [file.is_erased for file in record.files] == [True] + [False] * 8
 
 
-def test_payments_go_after_the_seventh_year(add_letter, dispose_all):
+def test_payment_records_are_erased_after_the_seventh_year(add_letter, dispose_all):
     payment, _ = add_letter(kind="rekvisition"), add_letter()
 
     assert dispose_all(Disposable.PAYMENTS, TERM._replace(years=7)) == [payment.id]
@@ -185,7 +185,7 @@ def test_payments_go_after_the_seventh_year(add_letter, dispose_all):
 def test_a_payment_request_is_due_only_when_handled_and_is_never_ticked_in_advance(
     db_session, world, director, clock, as_user
 ):
-    initiative, user = economy.financed(db_session, world)
+    initiative, user = economy.create_financed_initiative(db_session, world)
     clock.stop("2017-04-10T10:00")
     owner = actor_for(user, (Role.APPLICANT, None))
     amounts = RequestContent(
@@ -205,7 +205,7 @@ def test_a_payment_request_is_due_only_when_handled_and_is_never_ticked_in_advan
         db_session, actor=director, row=request, version=request.version_id, note="Sen"
     )
 
-    strong(db_session, world.director, PASSWORD)
+    build_signing_credentials(db_session, world.director, PASSWORD)
     page = as_user(world.director).get(f"{PATH}/rekvisitioner/gallra")
     boxes = [box for box in page.tree.iter("input") if box.get("name") == "item_ids"]
     assert [box.get("checked") for box in boxes] == [None]
@@ -219,7 +219,7 @@ def test_the_plan_proposes_only_what_waits_for_a_decision():
     assert lines["Användarkonton"] == lines["Prenumerationer"] == "Gäller redan"
 
 
-def test_what_is_asked_for_or_belongs_to_a_matter_is_not_due(
+def test_requested_records_and_application_cases_are_not_due(
     db_session, director, add_letter, dispose_all
 ):
     free, awaited = add_letter("Ett"), add_letter("Två")
@@ -236,7 +236,7 @@ def test_what_is_asked_for_or_belongs_to_a_matter_is_not_due(
     assert dispose_all(Disposable.OTHER_CASES) == [free.id]
 
 
-def test_a_request_goes_with_its_name_address_and_emails(db_session, director, dispose_all):
+def test_request_is_erased_with_its_name_address_and_emails(db_session, director, dispose_all):
     address = "petra@annat.example"
     request = requests.receive_request(
         db_session, actor=director, received_on=date(2017, 2, 15), subject=f"Om {NAME}", name=NAME
@@ -250,12 +250,14 @@ def test_a_request_goes_with_its_name_address_and_emails(db_session, director, d
 
 
 @pytest.mark.both_databases
-def test_sent_emails_go_by_their_term(db_session, world, dispose_all, outbox, client, sign_in):
+def test_sent_emails_are_erased_after_their_term(
+    db_session, world, dispose_all, outbox, client, sign_in
+):
     meeting = meetings.create_meeting(db_session, world)
     meetings.send_summons(db_session, world, meeting)
-    about = {"subject_type": "association", "subject_id": 1}
+    subject_args = {"subject_type": "association", "subject_id": 1}
     refused = mail.queue_mail(
-        db_session, recipient=f"{NAME}@a.example", heading=NAME, body="", **about
+        db_session, recipient=f"{NAME}@a.example", heading=NAME, body="", **subject_args
     )
     *summonses, _ = outbox()
     for message in summonses:
@@ -274,7 +276,7 @@ def test_sent_emails_go_by_their_term(db_session, world, dispose_all, outbox, cl
 
 
 @pytest.mark.both_databases
-def test_an_idle_draft_goes_with_its_files_and_a_sent_application_stays(
+def test_idle_draft_is_deleted_with_its_files_and_a_submitted_one_is_kept(
     db_session, director, dispose_all
 ):
     sent = create_application(db_session, state=ApplicationState.SUBMITTED)

@@ -44,7 +44,7 @@ def nora(db_session, world, client, outbox):
     return db_session.scalars(select(User).filter_by(email=NORA)).one()
 
 
-def tidy(session):
+def run_cleanup(session):
     sign_ups.delete_old_sign_ups(session)
     delete_unused_logins(session)
     session.commit()
@@ -58,15 +58,15 @@ def count(session, model):
 def test_p3_an_unused_login_and_an_unconfirmed_address_leave_no_trace(db_session, clock, nora):
     logins = count(db_session, User)
     clock.move(days=31)
-    tidy(db_session)
+    run_cleanup(db_session)
     assert traces.find_traces_in_new_backup(NEVER, "Obekräftad") == set()
     clock.move(days=330)
-    tidy(db_session)
+    run_cleanup(db_session)
     assert count(db_session, User) == logins
     assert traces.find_traces("Nykomling") >= {"person.family_name", "audit_entry.actor_name"}
 
     clock.move(days=10)
-    tidy(db_session)
+    run_cleanup(db_session)
 
     assert (count(db_session, User), count(db_session, Application)) == (logins - 1, 0)
     db_session.commit()
@@ -75,13 +75,16 @@ def test_p3_an_unused_login_and_an_unconfirmed_address_leave_no_trace(db_session
 
 @pytest.mark.parametrize("reason", ["wrote", "asked", "seated", "invited", "returned"])
 def test_a_login_that_was_used_for_something_stays(db_session, clock, new_client, nora, reason):
-    now, own = kernel_clock.now(), {"application_id": db_session.scalar(select(Application.id))}
+    now, application_args = (
+        kernel_clock.now(),
+        {"application_id": db_session.scalar(select(Application.id))},
+    )
     if reason == "wrote":
         section = {"key": "initiative", "content": {"name": "Idé"}, "saved_by": "Nora"}
-        db_session.add(ApplicationSection(saved_at=now, **own, **section))
+        db_session.add(ApplicationSection(saved_at=now, **application_args, **section))
     elif reason == "asked":
         asker = {"asked_by_id": nora.person_id, "asked_by": "Nora", "asked_at": now}
-        db_session.add(Question(text="Får vi söka?", **own, **asker))
+        db_session.add(Question(text="Får vi söka?", **application_args, **asker))
     elif reason == "seated":
         seat = SeatValues(person_id=nora.person_id, role=Role.AUDITOR, valid_from=now.date())
         add_seat(db_session, actor=None, values=seat)
@@ -92,7 +95,7 @@ def test_a_login_that_was_used_for_something_stays(db_session, clock, new_client
         new_client().post("/logga-in", data={"email": NORA, "password": PASSWORD})
     clock.move(days=200)
 
-    tidy(db_session)
+    run_cleanup(db_session)
 
     assert db_session.scalar(select(User.id).filter_by(email=NORA)) is not None
     assert count(db_session, Application) == 1

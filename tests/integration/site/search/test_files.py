@@ -53,19 +53,19 @@ def register_file(session, content):
     case = register.open_case(session, actor=None, heading="Lokaler")
     names = {"kind": "handling", "title": "Brev", "filename": "brev.pdf", "media_type": PDF}
     file = files.store(session, actor=None, content=content, **names)
-    own = {"actor": None, "case_id": case.id, "file_version_ids": [file.id]}
+    record_args = {"actor": None, "case_id": case.id, "file_version_ids": [file.id]}
     return register.register_record(
-        session, content="Brev", direction=RecordDirection.IN, counterpart="Kommunen", **own
+        session, content="Brev", direction=RecordDirection.IN, counterpart="Kommunen", **record_args
     )
 
 
 @pytest.fixture
 def annex(db_session, world, director):
-    own = {"actor": director, "meeting": meetings.create_meeting(db_session, world)}
-    item = agenda.add_item(db_session, heading="Lokaler", **own)
+    meeting_args = {"actor": director, "meeting": meetings.create_meeting(db_session, world)}
+    item = agenda.add_item(db_session, heading="Lokaler", **meeting_args)
     item.case_id = register.open_case(db_session, actor=None, heading="Lokaler").id
     upload = {"filename": "rapport.pdf", "content": REPORT}
-    return annexes.add_annex(db_session, item_id=item.id, **upload, **own), item
+    return annexes.add_annex(db_session, item_id=item.id, **upload, **meeting_args), item
 
 
 @pytest.mark.both_databases
@@ -107,16 +107,20 @@ def test_a_file_without_text_is_found_by_its_name(db_session, office):
 
 
 @pytest.mark.both_databases
-def test_an_annex_is_found_as_it_was_sent(db_session, world, director, office, as_user, annex):
+def test_members_find_only_annexes_that_were_sent(
+    db_session, world, director, office, as_user, annex
+):
     member, chair = as_user(world.board_users[3]), as_user(world.chair)
-    own = {"actor": director, "meeting": annex[1].meeting}
+    meeting_args = {"actor": director, "meeting": annex[1].meeting}
     run_worker(db_session)
     assert download(office) == download(chair) == [REPORT]
     assert search(member) == search(as_user(world.auditor)) == []
 
-    meetings.send_summons(db_session, world, own["meeting"])
+    meetings.send_summons(db_session, world, meeting_args["meeting"])
     late = office_files.pdf("Ett växthus till")
-    annexes.add_annex(db_session, item_id=annex[1].id, filename="sen.pdf", content=late, **own)
+    annexes.add_annex(
+        db_session, item_id=annex[1].id, filename="sen.pdf", content=late, **meeting_args
+    )
     run_worker(db_session)
 
     assert sorted(download(office)) == sorted([REPORT, late])
@@ -189,7 +193,7 @@ def test_a_file_that_is_erased_while_it_is_read_leaves_no_trace(db_session, dire
     traces.assert_erased("Växthuset")
 
 
-def test_a_file_that_keeps_ending_the_worker_is_given_up_and_listed(
+def test_file_that_keeps_crashing_the_worker_is_given_up_and_listed(
     db_session, office, clock, monkeypatch
 ):
     register_file(db_session, REPORT)

@@ -15,7 +15,7 @@ def world(db_session, clock):
     return people.create_world(db_session, logins=False)
 
 
-def case(session, heading: str):
+def open_case(session, heading: str):
     return register.open_case(session, actor=None, heading=heading)
 
 
@@ -26,20 +26,20 @@ def test_the_field_in_the_header_leads_to_the_page(office):
     assert (form.get("method"), form.get("action")) == ("get", "/sok")
 
 
-def test_a_hit_says_what_it_is_and_is_marked_in_the_form_that_stands_there(office, db_session):
-    found = case(db_session, "Förlängning av insatserna <b>nu</b>")
+def test_hit_shows_its_kind_and_highlights_the_inflected_word(office, db_session):
+    matching_case = open_case(db_session, "Förlängning av insatserna <b>nu</b>")
 
     page = office.get("/sok?q=insats")
 
     hit = page.tree.find(".//ol[@class='search-hits']/li")
     assert hit.find("./span").text == "Ärende"
-    assert hit.find("./a").get("href") == f"/diarium/{found.id}"
+    assert hit.find("./a").get("href") == f"/diarium/{matching_case.id}"
     assert [mark.text for mark in hit.iter("mark")] == ["insatserna"]
     assert "<b>nu</b>" in page.words
 
 
 def test_kinds_are_links_with_their_numbers(office, db_session):
-    owner = case(db_session, "Språkkafé")
+    owner = open_case(db_session, "Språkkafé")
     register.register_record(db_session, actor=None, case_id=owner.id, content="Om språkkaféet")
 
     page = office.get("/sok?q=språkkafé")
@@ -63,12 +63,12 @@ def test_an_empty_result_says_what_to_try(office, client, new_client):
     "typed",
     ["", "%20", "?", "och", "%00%27%22--", "%F0%9F%92%A9", "a" * 500, "((((", "§", "1" * 99],
 )
-def test_whatever_is_typed_gets_a_page(office, typed):
+def test_any_query_returns_a_page(office, typed):
     assert office.get(f"/sok?q={typed}&visa=inget&sida=-3").status_code == 200
 
 
 def test_the_public_finds_nothing_that_is_not_published(new_client, sign_in, db_session, world):
-    case(db_session, "Hemlig överläggning")
+    open_case(db_session, "Hemlig överläggning")
     citizen, applicant = new_client(), new_client()
     sign_in(applicant, Role.APPLICANT)
 
@@ -88,8 +88,8 @@ def test_the_page_says_so_while_the_index_is_being_filled(office, db_session):
 
 
 def test_a_day_that_does_not_exist_is_found_as_it_was_written(office, db_session):
-    wanted = case(db_session, "Möte 2018-02-30")
+    matching_case = open_case(db_session, "Möte 2018-02-30")
 
     hits = office.get("/sok?q=2018-02-30").tree.findall(".//ol[@class='search-hits']/li/a")
 
-    assert [hit.get("href") for hit in hits] == [f"/diarium/{wanted.id}"]
+    assert [hit.get("href") for hit in hits] == [f"/diarium/{matching_case.id}"]

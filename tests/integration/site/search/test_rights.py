@@ -25,37 +25,37 @@ from tests.support.html_client import Page
 ONCE = {Kind.ITEM, Kind.SUMMONS, Kind.PUBLISHED}
 
 
-def everything(session: Session) -> Iterator[tuple[Kind, SearchDocument]]:
+def list_all_documents(session: Session) -> Iterator[tuple[Kind, SearchDocument]]:
     for kind, source in sources.SOURCES.items():
         ids = session.scalars(select(source.table.__table__.c.id)).all()
-        for told in sources.load_documents(session, kind, ids).values():
-            yield kind, told
+        for document in sources.load_documents(session, kind, ids).values():
+            yield kind, document
 
 
-def may_find(session: Session, actor: Actor | None) -> set[tuple[Kind, int]]:
+def list_findable_keys(session: Session, actor: Actor | None) -> set[tuple[Kind, int]]:
     bodies = tuple(session.scalars(select(Body.id).order_by(Body.id)))
-    asked = map_readable_ids(actor, bodies, kernel_clock.today())
-    found = set()
-    asked.pop(Kind.FILE, None)  # test_files.py tries these
-    for kind, ids in asked.items():
-        every = select(sources.SOURCES[kind].table.__table__.c.id)
-        found |= {(kind, number) for number in session.scalars(every if ids is None else ids)}
-    return found
+    readable_ids = map_readable_ids(actor, bodies, kernel_clock.today())
+    keys = set()
+    readable_ids.pop(Kind.FILE, None)  # test_files.py tries these
+    for kind, ids in readable_ids.items():
+        all_ids = select(sources.SOURCES[kind].table.__table__.c.id)
+        keys |= {(kind, number) for number in session.scalars(all_ids if ids is None else ids)}
+    return keys
 
 
-def shown(client: FlaskClient, address: str, pages: dict[str, str]) -> str:
+def read_page_text(client: FlaskClient, url: str, pages: dict[str, str]) -> str:
     """Return the words of a page, or nothing when the person may not read it."""
-    path = address.partition("#")[0]
+    path = url.partition("#")[0]
     if path not in pages:
-        answer = client.get(path)
-        assert isinstance(answer, Page)
-        pages[path] = " ".join(answer.words.split()) if answer.status_code == 200 else ""
+        response = client.get(path)
+        assert isinstance(response, Page)
+        pages[path] = " ".join(response.words.split()) if response.status_code == 200 else ""
     return pages[path]
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("who", ["jonas", "ingrid", "karin", "lena", "margareta", "fatima", ""])
-def test_one_finds_what_ones_pages_show_and_nothing_else(demonstrated, who):
+def test_user_finds_exactly_what_their_pages_show(demonstrated, who):
     client = FlaskClient(demonstrated, Page)
     with demonstrated.app_context(), Session(demonstrated.extensions["engine"]) as session:
         actor = None
@@ -63,39 +63,40 @@ def test_one_finds_what_ones_pages_show_and_nothing_else(demonstrated, who):
             email = f"{who}@klubba.example"
             user = session.scalars(select(User).where(User.email == email)).one()
             actor = people.sign_in(session, client, user)
-        found = may_find(session, actor)
-        things = list(everything(session))
+        findable_keys = list_findable_keys(session, actor)
+        all_documents = list(list_all_documents(session))
     with demonstrated.test_request_context():
-        addresses = {
-            (kind, told.id): routes._build_hit(kind, told, []).href for kind, told in things
+        urls = {
+            (kind, document.id): routes._build_hit(kind, document, []).href
+            for kind, document in all_documents
         }
 
     pages: dict[str, str] = {}
-    wrong = []
-    for kind, told in things:
-        key = kind, told.id
-        if kind is Kind.CALL or (kind in ONCE and key not in found):
+    mismatches = []
+    for kind, document in all_documents:
+        key = kind, document.id
+        if kind is Kind.CALL or (kind in ONCE and key not in findable_keys):
             continue
-        page = shown(client, addresses[key], pages)
-        heading = " ".join(told.heading.split())
-        said = heading in page or kind in {Kind.MEETING, Kind.SUMMONS}
-        if (key in found) != (bool(page) and said):
-            wrong.append((key, addresses[key], heading))
+        page = read_page_text(client, urls[key], pages)
+        heading = " ".join(document.heading.split())
+        shows_heading = heading in page or kind in {Kind.MEETING, Kind.SUMMONS}
+        if (key in findable_keys) != (bool(page) and shows_heading):
+            mismatches.append((key, urls[key], heading))
 
-    assert wrong == []
-    assert found
+    assert mismatches == []
+    assert findable_keys
 
 
-def test_the_index_holds_what_everything_says(demonstrated):
+def test_index_matches_the_source_rows(demonstrated):
     with demonstrated.app_context(), Session(demonstrated.extensions["engine"]) as session:
         stored: dict[tuple[Kind, int], dict[str, int]] = {}
         rows = select(SearchEntry.kind, SearchEntry.subject_id, SearchWord.word, SearchWord.weight)
         for kind, number, word, weight in session.execute(rows.join_from(SearchEntry, SearchWord)):
             stored.setdefault((Kind(kind), number), {})[word] = weight
-        said = {
-            (kind, told.id): services.compute_word_weights(told)
-            for kind, told in everything(session)
+        expected = {
+            (kind, document.id): services.compute_word_weights(document)
+            for kind, document in list_all_documents(session)
         }
 
-    assert stored == said
+    assert stored == expected
     assert len(stored) > 300

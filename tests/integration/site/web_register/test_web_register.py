@@ -45,7 +45,7 @@ def tick(office, *records):
     return office.post(REVIEW, data=form)
 
 
-def test_it_is_off_until_the_association_turns_it_on(
+def test_public_register_is_off_until_turned_on(
     office, new_client, db_session, director, add_record
 ):
     stranger = new_client()
@@ -59,8 +59,8 @@ def test_it_is_off_until_the_association_turns_it_on(
 
     page = stranger.get("/publikt-diarium")
     assert page.headers["X-Robots-Tag"].startswith("noindex")
-    shown = [words in page.text for words in ("Fråga om lokaler", "Klagomål", "Anna Privat")]
-    assert shown == [True, False, False]
+    is_shown = [words in page.text for words in ("Fråga om lokaler", "Klagomål", "Anna Privat")]
+    assert is_shown == [True, False, False]
     assert "/publikt-diarium" in stranger.get("/beslut").text
     assert stranger.get("/publikt-diarium/2016").status_code == 404
 
@@ -103,7 +103,7 @@ def test_a_tick_approves_only_the_words_that_the_page_showed(office, db_session,
     assert not record.is_public
 
 
-def test_what_klubba_worded_is_shown_at_once(db_session, world):
+def test_generated_record_text_is_public_without_review(db_session, world):
     meetings.send_summons(db_session, world, meetings.create_meeting(db_session, world))
 
     (row,) = queries.list_public_rows(db_session, 2017)

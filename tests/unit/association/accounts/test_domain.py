@@ -26,9 +26,9 @@ def test_names_sort_by_the_swedish_alphabet() -> None:
 
 
 @given(st.text(SWEDISH, min_size=1), st.text(SWEDISH, min_size=1))
-def test_keys_compare_as_the_letters_of_the_alphabet_do(one: str, other: str) -> None:
-    places = [[SWEDISH.index(letter) for letter in name] for name in (one, other)]
-    assert (sort_key(one) < sort_key(other)) == (places[0] < places[1])
+def test_keys_compare_as_the_letters_of_the_alphabet_do(word: str, other: str) -> None:
+    places = [[SWEDISH.index(letter) for letter in name] for name in (word, other)]
+    assert (sort_key(word) < sort_key(other)) == (places[0] < places[1])
 
 
 @given(st.text())
@@ -37,7 +37,7 @@ def test_keys_hold_only_signs_that_every_database_sorts_alike(name: str) -> None
 
 
 @pytest.mark.parametrize(
-    ("one", "like"),
+    ("name", "equivalent"),
     [
         ("LINDÉN", "linden"),
         ("Müller", "Myller"),
@@ -48,8 +48,10 @@ def test_keys_hold_only_signs_that_every_database_sorts_alike(name: str) -> None
         ("O'Neill", "ONeill"),
     ],
 )
-def test_letters_from_elsewhere_sort_as_the_nearest_swedish_ones(one: str, like: str) -> None:
-    assert sort_key(one) == sort_key(like)
+def test_letters_from_elsewhere_sort_as_the_nearest_swedish_ones(
+    name: str, equivalent: str
+) -> None:
+    assert sort_key(name) == sort_key(equivalent)
 
 
 def test_the_given_name_decides_between_namesakes_and_a_shorter_family_name_comes_first() -> None:
@@ -86,7 +88,7 @@ def test_a_token_is_stored_as_its_sha256_only() -> None:
         ("tre gröna tunnor ljung", None),
     ],
 )
-def test_a_password_that_is_easy_to_guess_is_named_as_such(password: str, code: str | None) -> None:
+def test_weak_password_gets_a_specific_error_code(password: str, code: str | None) -> None:
     assert find_password_weakness(password, ("Åsa", "Öberg", "asa.oberg@exempel.se")) == code
 
 
@@ -105,7 +107,7 @@ def test_a_password_that_is_easy_to_guess_is_named_as_such(password: str, code: 
         ("/x:y", "/x:y"),
     ],
 )
-def test_only_addresses_within_the_site_are_gone_to(text: str | None, target: str) -> None:
+def test_only_local_urls_are_redirect_targets(text: str | None, target: str) -> None:
     assert sanitize_redirect_url(text, "/hem") == target
 
 
@@ -118,5 +120,5 @@ def test_only_addresses_within_the_site_are_gone_to(text: str | None, target: st
         ("curl/8", "Okänd webbläsare"),
     ],
 )
-def test_a_browser_is_told_in_words_that_its_owner_knows(agent: str, words: str) -> None:
+def test_user_agent_is_described_as_browser_and_platform(agent: str, words: str) -> None:
     assert describe_device(agent) == words

@@ -28,26 +28,26 @@ def test_a_step_is_half_a_minute_since_1970():
 
 
 @pytest.mark.parametrize("typed", ["123 456", " 123-456 ", "123456", "123–456"])
-def test_a_code_may_be_typed_with_spaces_and_strokes(typed):
+def test_code_may_contain_spaces_and_dashes(typed):
     assert normalize_code(typed) == "123456"
     assert is_app_code(normalize_code(typed))
 
 
 @pytest.mark.parametrize("typed", ["12345", "1234567", "12345a", "١٢٣٤٥٦", ""])
-def test_what_is_not_six_digits_is_no_code_of_an_app(typed):
+def test_app_code_must_be_six_digits(typed):
     assert not is_app_code(normalize_code(typed))
 
 
-def test_a_key_is_shown_in_groups_and_told_in_an_address():
+def test_key_is_grouped_and_encoded_in_an_otpauth_url():
     assert format_in_groups("ABCDEFGHIJ") == "ABCD EFGH IJ"
     assert format_in_groups("abcdefgh", separator="-") == "abcd-efgh"
-    address = build_otpauth_uri("ABCD", issuer="Förbundet Älv", email="åsa@alv.example")
-    assert address.startswith("otpauth://totp/F%C3%B6rbundet%20%C3%84lv%3A%C3%A5sa%40alv.example?")
-    assert "secret=ABCD" in address
-    assert "issuer=F%C3%B6rbundet%20%C3%84lv" in address
+    url = build_otpauth_uri("ABCD", issuer="Förbundet Älv", email="åsa@alv.example")
+    assert url.startswith("otpauth://totp/F%C3%B6rbundet%20%C3%84lv%3A%C3%A5sa%40alv.example?")
+    assert "secret=ABCD" in url
+    assert "issuer=F%C3%B6rbundet%20%C3%84lv" in url
 
 
-def test_rule_att_a_challenge_is_of_the_document_and_of_chance():
+def test_rule_att_challenge_depends_on_document_and_nonce():
     nonce, document = b"x" * 32, "a" * 64
     assert compute_challenge(nonce, document) == hashlib.sha256(nonce + b"a" * 64).digest()
     assert compute_challenge(nonce, document) != compute_challenge(nonce, "b" * 64)
@@ -55,7 +55,7 @@ def test_rule_att_a_challenge_is_of_the_document_and_of_chance():
 
 
 @pytest.mark.parametrize(
-    ("rule", "enrolled", "asked"),
+    ("rule", "enrolled", "is_needed"),
     [
         (LoginFactor.NEVER, True, False),
         (LoginFactor.ENROLLED, True, True),
@@ -64,11 +64,11 @@ def test_rule_att_a_challenge_is_of_the_document_and_of_chance():
         (LoginFactor.OFFICE, False, False),
     ],
 )
-def test_a_login_asks_as_the_association_has_decided(rule, enrolled, asked):
-    assert needs_second_factor(rule, enrolled=enrolled) is asked
+def test_second_factor_is_needed_according_to_the_policy(rule, enrolled, is_needed):
+    assert needs_second_factor(rule, enrolled=enrolled) is is_needed
 
 
-def test_only_the_office_has_to_add_one_and_only_when_it_is_demanded():
+def test_only_the_office_must_enrol_and_only_when_required():
     assert must_enrol(LoginFactor.OFFICE, enrolled=False, office=True)
     assert not must_enrol(LoginFactor.OFFICE, enrolled=True, office=True)
     assert not must_enrol(LoginFactor.OFFICE, enrolled=False, office=False)

@@ -37,9 +37,9 @@ MEMBERS = {
 }
 
 
-def seat(person: int, role: Role, member: int | None, **values: object) -> SeatFacts:
+def build_seat(person: int, role: Role, member: int | None, **values: object) -> SeatFacts:
     name = MEMBERS[member][0] if member else ""
-    made = SeatFacts(
+    base_seat = SeatFacts(
         person_id=person,
         name=f"Person {person}",
         role=role,
@@ -48,26 +48,26 @@ def seat(person: int, role: Role, member: int | None, **values: object) -> SeatF
         valid_from=date(2015, 4, 1),
         valid_to=date(2019, 3, 31),
     )
-    return replace(made, **values)  # type: ignore[arg-type]
+    return replace(base_seat, **values)  # type: ignore[arg-type]
 
 
-def whole_board() -> list[SeatFacts]:
+def build_full_board() -> list[SeatFacts]:
     regular = {1: Role.CHAIR, 2: Role.VICE_CHAIR}
-    return [seat(member, regular.get(member, Role.REGULAR), member) for member in MEMBERS] + [
-        seat(10 + member, Role.SUBSTITUTE, member) for member in MEMBERS
+    return [build_seat(member, regular.get(member, Role.REGULAR), member) for member in MEMBERS] + [
+        build_seat(10 + member, Role.SUBSTITUTE, member) for member in MEMBERS
     ]
 
 
-def found(members: dict[int, tuple[str, PartyType]], seats: list[SeatFacts]) -> list[str]:
+def list_warnings(members: dict[int, tuple[str, PartyType]], seats: list[SeatFacts]) -> list[str]:
     return [f"{s.rule}: {s.text}" for s in list_shortcomings(members, seats, Charter(), DAY)]
 
 
 def test_a_whole_association_lacks_nothing() -> None:
-    assert found(MEMBERS, whole_board()) == []
+    assert list_warnings(MEMBERS, build_full_board()) == []
 
 
 def test_rule_f1_all_four_party_types_are_members() -> None:
-    lines = found({}, [])
+    lines = list_warnings({}, [])
     assert lines == [
         "F1: Bland medlemmarna saknas Arbetsförmedlingen.",
         "F1: Bland medlemmarna saknas Försäkringskassan.",
@@ -78,50 +78,52 @@ def test_rule_f1_all_four_party_types_are_members() -> None:
 
 def test_rule_f9_every_member_has_a_regular_and_a_substitute() -> None:
     seats = [
-        s for s in whole_board() if s.member_organisation_id != 4 and s.person_id not in {3, 13}
+        s
+        for s in build_full_board()
+        if s.member_organisation_id != 4 and s.person_id not in {3, 13}
     ]
-    assert found(MEMBERS, seats) == [
+    assert list_warnings(MEMBERS, seats) == [
         "F9: Region Älvlandet saknar ledamot och ersättare i styrelsen.",
         "F9: Älvby kommun saknar ledamot och ersättare i styrelsen.",
     ]
 
 
 def test_rule_f9_as_many_substitutes_as_regulars() -> None:
-    seats = [*whole_board(), seat(30, Role.REGULAR, 4)]
-    assert found(MEMBERS, seats) == [
+    seats = [*build_full_board(), build_seat(30, Role.REGULAR, 4)]
+    assert list_warnings(MEMBERS, seats) == [
         "F9: Styrelsen har 5 ordinarie ledamöter och 4 ersättare. De ska vara lika många."
     ]
 
 
-def test_rule_f13_vacant_seats_are_told_when_the_charter_says_how_many_there_are() -> None:
+def test_rule_f13_vacant_seats_are_reported_when_the_charter_sets_the_number() -> None:
     charter = Charter(board_seats=6)
-    [line] = list_shortcomings(MEMBERS, whole_board(), charter, DAY)
+    [line] = list_shortcomings(MEMBERS, build_full_board(), charter, DAY)
     assert (line.rule, line.text) == ("F13", "4 av styrelsens 6 ordinarie platser är besatta.")
 
 
 def test_rule_f9_nobody_sits_for_two_members() -> None:
-    seats = [*whole_board()[:-1], seat(1, Role.SUBSTITUTE, 4)]
-    assert found(MEMBERS, seats) == [
+    seats = [*build_full_board()[:-1], build_seat(1, Role.SUBSTITUTE, 4)]
+    assert list_warnings(MEMBERS, seats) == [
         "F9: Person 1 har uppdrag för flera medlemmar: Arbetsförmedlingen och Älvby kommun."
     ]
 
 
 def test_rule_f9_a_seat_without_a_member_is_no_seat_for_two() -> None:
-    group = [seat(1, Role.CHAIR, None), seat(1, Role.SUBSTITUTE, None)]
-    assert not any("flera medlemmar" in line for line in found(MEMBERS, group))
+    group = [build_seat(1, Role.CHAIR, None), build_seat(1, Role.SUBSTITUTE, None)]
+    assert not any("flera medlemmar" in line for line in list_warnings(MEMBERS, group))
 
 
-def test_rule_f11_a_whole_board_beyond_its_term_is_one_question_about_the_setting() -> None:
-    seats = [replace(one, valid_to=date(2019, 12, 31)) for one in whole_board()]
-    (line,) = found(MEMBERS, seats)
+def test_rule_f11_whole_board_beyond_its_term_gives_one_warning() -> None:
+    seats = [replace(board_seat, valid_to=date(2019, 12, 31)) for board_seat in build_full_board()]
+    (line,) = list_warnings(MEMBERS, seats)
     assert line.startswith(f"F11: {len(seats)} uppdrag i styrelsen gäller längre")
 
 
 def test_rule_f11_nobody_sits_beyond_the_term_of_office() -> None:
-    late = seat(4, Role.REGULAR, 4, valid_from=date(2012, 5, 1), valid_to=None)
-    coming = seat(3, Role.REGULAR, 3, valid_to=date(2020, 1, 1))
-    seats = [s for s in whole_board() if s.person_id not in {3, 4}] + [coming, late]
-    assert found(MEMBERS, seats) == [
+    late = build_seat(4, Role.REGULAR, 4, valid_from=date(2012, 5, 1), valid_to=None)
+    coming = build_seat(3, Role.REGULAR, 3, valid_to=date(2020, 1, 1))
+    seats = [s for s in build_full_board() if s.person_id not in {3, 4}] + [coming, late]
+    assert list_warnings(MEMBERS, seats) == [
         (
             "F11: Mandatperioden för Person 3 går ut 2019-03-31, men uppdraget gäller "
             "från 2015-04-01 till och med 2020-01-01."
@@ -147,52 +149,52 @@ def test_rule_f11_a_term_is_four_years_from_the_first_of_april(start: date, last
 
 def test_a_seat_that_ends_before_it_starts_is_refused_beside_its_last_day() -> None:
     with pytest.raises(DomainError) as refused:
-        check_seat(seat(1, Role.REGULAR, 1, valid_to=date(2015, 3, 31)), [])
+        check_seat(build_seat(1, Role.REGULAR, 1, valid_to=date(2015, 3, 31)), [])
     assert refused.value.field == "valid_to"
-    assert "2015-04-01 eller senare" in sentence_of(refused.value)
+    assert "2015-04-01 eller senare" in format_message(refused.value)
 
 
-def sentence_of(error: DomainError) -> str:
+def format_message(error: DomainError) -> str:
     from app.association.organisation.domain import SENTENCES
 
     return SENTENCES[error.code].format_map(error.details)
 
 
-def test_a_seat_of_one_day_stands() -> None:
-    check_seat(seat(1, Role.REGULAR, 1, valid_to=date(2015, 4, 1)), [])
+def test_one_day_seat_is_valid() -> None:
+    check_seat(build_seat(1, Role.REGULAR, 1, valid_to=date(2015, 4, 1)), [])
 
 
 def test_nobody_sits_twice_in_the_same_body_at_the_same_time() -> None:
-    other = seat(1, Role.SUBSTITUTE, 1, valid_to=None)
+    other = build_seat(1, Role.SUBSTITUTE, 1, valid_to=None)
     with pytest.raises(DomainError) as refused:
-        check_seat(seat(1, Role.REGULAR, 1), [other])
+        check_seat(build_seat(1, Role.REGULAR, 1), [other])
     assert refused.value.code == "association.seat_overlaps"
-    assert "Person 1 har redan ett uppdrag här som ersättare" in sentence_of(refused.value)
+    assert "Person 1 har redan ett uppdrag här som ersättare" in format_message(refused.value)
 
 
 @pytest.mark.parametrize("role", [Role.CHAIR, Role.VICE_CHAIR])
 def test_there_is_one_chair_and_one_vice_chair_at_a_time(role: Role) -> None:
     with pytest.raises(DomainError) as refused:
-        check_seat(seat(1, role, 1), [seat(2, role, 2)])
+        check_seat(build_seat(1, role, 1), [build_seat(2, role, 2)])
     assert refused.value.code == "association.chair_taken"
     assert refused.value.field == "role"
 
 
 def test_others_may_sit_at_the_same_time_and_a_successor_takes_over_the_day_after() -> None:
-    before = seat(2, Role.CHAIR, 2, valid_to=date(2015, 3, 31), valid_from=date(2011, 4, 1))
-    check_seat(seat(1, Role.CHAIR, 1), [before, seat(3, Role.REGULAR, 3)])
+    before = build_seat(2, Role.CHAIR, 2, valid_to=date(2015, 3, 31), valid_from=date(2011, 4, 1))
+    check_seat(build_seat(1, Role.CHAIR, 1), [before, build_seat(3, Role.REGULAR, 3)])
 
 
-def test_seats_meet_when_they_share_a_day() -> None:
+def test_seats_overlap_when_they_share_a_day() -> None:
     days = [date(2015, 1, d) for d in range(1, 6)]
     for a, b, c, d in product(range(5), repeat=4):
         if a > b or c > d:
             continue
-        one = seat(1, Role.REGULAR, 1, valid_from=days[a], valid_to=days[b])
-        other = seat(2, Role.REGULAR, 1, valid_from=days[c], valid_to=days[d])
-        assert one.overlaps(other) == bool(set(range(a, b + 1)) & set(range(c, d + 1)))
-        endless = replace(one, valid_to=None)
-        assert endless.overlaps(other) == other.overlaps(endless) == (d >= a)
+        first = build_seat(1, Role.REGULAR, 1, valid_from=days[a], valid_to=days[b])
+        second = build_seat(2, Role.REGULAR, 1, valid_from=days[c], valid_to=days[d])
+        assert first.overlaps(second) == bool(set(range(a, b + 1)) & set(range(c, d + 1)))
+        endless = replace(first, valid_to=None)
+        assert endless.overlaps(second) == second.overlaps(endless) == (d >= a)
 
 
 @pytest.mark.parametrize("text", ["222000-0000", "2220000000", " 556036-0793 ", "212000–0142"])
@@ -212,9 +214,9 @@ def test_a_wrong_check_digit_is_refused_beside_the_number(text: str) -> None:
 
 
 def test_every_setting_has_a_source() -> None:
-    shown = [name for settings in BY_HEADING.values() for name in settings]
-    assert sorted(shown) == sorted(SETTING_NAMES)
-    assert all(one.source for one in SETTINGS.values())
+    listed_names = [name for settings in BY_HEADING.values() for name in settings]
+    assert sorted(listed_names) == sorted(SETTING_NAMES)
+    assert all(setting.source for setting in SETTINGS.values())
 
 
 def test_the_defaults_are_settings_that_work() -> None:
@@ -243,17 +245,17 @@ def test_only_settings_that_differ_are_stored() -> None:
         ({"term_starts": "02-29"}, "term_starts", "04-01"),
     ],
 )
-def test_a_setting_that_nothing_could_work_with_is_refused_beside_its_field(
+def test_invalid_setting_is_refused_with_a_field_error(
     values: dict[str, object], field: str, words: str
 ) -> None:
     with pytest.raises(DomainError) as refused:
         check_charter(replace(Charter(), **values))  # type: ignore[arg-type]
     assert refused.value.field == field
-    assert words in sentence_of(refused.value)
+    assert words in format_message(refused.value)
 
 
 @pytest.mark.parametrize(
-    ("kept", "written"),
+    ("stored", "expected"),
     [
         (Charter(), ("§ {nummer}", "{år}/{nummer:4}")),
         (replace(Charter(), case_pattern="SF-{year}-{serial}"), ("§ {nummer}", "SF-{år}-{nummer}")),
@@ -263,12 +265,12 @@ def test_a_setting_that_nothing_could_work_with_is_refused_beside_its_field(
         ),
     ],
 )
-def test_patterns_are_written_in_swedish_and_kept_as_they_are_formatted(
-    kept: Charter, written: tuple[str, str]
+def test_patterns_convert_between_swedish_display_and_stored_form(
+    stored: Charter, expected: tuple[str, str]
 ) -> None:
-    shown = to_display_patterns(kept)
-    assert (shown.paragraph_pattern, shown.case_pattern) == written
-    assert to_stored_patterns(shown) == kept
+    displayed = to_display_patterns(stored)
+    assert (displayed.paragraph_pattern, displayed.case_pattern) == expected
+    assert to_stored_patterns(displayed) == stored
 
 
 def test_an_unreadable_pattern_is_left_to_be_refused() -> None:
@@ -291,11 +293,11 @@ def test_a_committee_speaks_for_itself(who):
     assert spoken.proposal_words == "Arbetsutskottet föreslås besluta:"
 
 
-def test_rule_f11_nobody_is_to_be_appointed_after_one_who_has_a_successor():
+def test_rule_f11_ending_seat_with_a_successor_is_not_flagged():
     """Rule F11."""
     last = date(2019, 1, 31)
-    leaving = [seat(member, Role.REGULAR, member, valid_to=last) for member in (1, 2)]
-    heir = seat(9, Role.REGULAR, 2, valid_from=date(2019, 2, 1), valid_to=date(2023, 3, 31))
+    leaving = [build_seat(member, Role.REGULAR, member, valid_to=last) for member in (1, 2)]
+    heir = build_seat(9, Role.REGULAR, 2, valid_from=date(2019, 2, 1), valid_to=date(2023, 3, 31))
     assert group_ending_seats([*leaving, heir], date(2019, 1, 15)) == {last: ["Person 1"]}
     late = replace(heir, valid_from=date(2019, 2, 2))
     assert group_ending_seats([*leaving, late], date(2019, 1, 15)) == {

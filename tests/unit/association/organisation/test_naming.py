@@ -8,7 +8,7 @@ from app.association.organisation.domain import format_genitive, format_mid_sent
 
 
 @pytest.mark.parametrize(
-    ("name", "said", "owner"),
+    ("name", "expected", "genitive"),
     [
         ("Styrelsen", "styrelsen", "styrelsens"),
         ("Arbetsutskottet (AU)", "arbetsutskottet", "arbetsutskottets"),
@@ -17,5 +17,8 @@ from app.association.organisation.domain import format_genitive, format_mid_sent
         ("Presidiet för Norrsjö", "presidiet för Norrsjö", "presidiet för Norrsjös"),
     ],
 )
-def test_a_body_is_said_without_its_short_name(name, said, owner):
-    assert (format_mid_sentence(name), format_genitive(format_mid_sentence(name))) == (said, owner)
+def test_body_name_in_text_drops_its_abbreviation(name, expected, genitive):
+    assert (format_mid_sentence(name), format_genitive(format_mid_sentence(name))) == (
+        expected,
+        genitive,
+    )

@@ -39,7 +39,7 @@ def test_rule_num_a_bodys_own_pattern_holds_from_its_year(body_id, year, pattern
     assert CHARTER.get_paragraph_pattern(body_id, year) == pattern
 
 
-def test_rule_num_what_no_pattern_of_its_own_says_follows_the_association():
+def test_rule_num_body_without_a_pattern_uses_the_default():
     assert find_body_pattern(PATTERNS, GROUP, 2026) is None
     assert find_body_pattern((), BOARD, 2026) is None
 
@@ -60,13 +60,13 @@ def test_rule_num_a_number_reads_as_the_pattern_says(pattern, text):
 
 
 def test_rule_num_only_series_that_would_read_in_another_way_are_renumbered():
-    given = [(BOARD, 2024), (BOARD, 2026), (GROUP, 2026)]
+    used_series = [(BOARD, 2024), (BOARD, 2026), (GROUP, 2026)]
 
-    assert list_reformatted_series(PATTERNS, PATTERNS, given) == []
-    assert list_reformatted_series(PATTERNS, PATTERNS[1:], given) == [(BOARD, 2026)]
+    assert list_reformatted_series(PATTERNS, PATTERNS, used_series) == []
+    assert list_reformatted_series(PATTERNS, PATTERNS[1:], used_series) == [(BOARD, 2026)]
     same = BodyPattern(BOARD, 2026, "§ {number}/{year}")
-    assert list_reformatted_series(PATTERNS, [*PATTERNS, same], given) == []
-    assert list_reformatted_series((), [BodyPattern(GROUP, 2020, "LSG {number}")], given) == [
+    assert list_reformatted_series(PATTERNS, [*PATTERNS, same], used_series) == []
+    assert list_reformatted_series((), [BodyPattern(GROUP, 2020, "LSG {number}")], used_series) == [
         (GROUP, 2026)
     ]
 
@@ -75,15 +75,15 @@ def test_rule_num_only_series_that_would_read_in_another_way_are_renumbered():
     "written", ["§ {nummer}/{år:2}", "{år}:{nummer:3}", "§ {nummer:x}", "§ {nummer}/{år:3}", "{år}"]
 )
 def test_rule_num_what_is_accepted_as_a_pattern_leaves_no_braces_in_a_number(written):
-    kept = parse_typed_pattern(written)
+    stored = parse_typed_pattern(written)
     try:
-        check_pattern("pattern", kept)
+        check_pattern("pattern", stored)
     except DomainError:
         return
-    assert not set("{}") & set(fill_pattern(kept, "1", 2026))
+    assert not set("{}") & set(fill_pattern(stored, "1", 2026))
 
 
-def test_rule_num_a_pattern_that_never_could_be_written_with_gives_way_to_another():
+def test_rule_num_broken_pattern_can_be_replaced_without_renumbering():
     broken, mended = (
         BodyPattern(BOARD, 2026, "§ {number:x}"),
         BodyPattern(BOARD, 2026, "§ {number}"),
@@ -96,10 +96,10 @@ def test_patterns_of_bodies_are_no_settings():
 
 
 def test_a_pattern_is_written_in_swedish():
-    kept = parse_typed_pattern("§ {nummer}/{år}")
+    stored = parse_typed_pattern("§ {nummer}/{år}")
 
-    assert kept == "§ {number}/{year}"
-    assert format_pattern_for_display(kept) == "§ {nummer}/{år}"
+    assert stored == "§ {number}/{year}"
+    assert format_pattern_for_display(stored) == "§ {nummer}/{år}"
 
 
 @pytest.mark.parametrize(
@@ -116,7 +116,7 @@ def test_a_pattern_is_written_in_swedish():
         "§ {{{number}}}",
     ],
 )
-def test_rule_num_a_pattern_that_cannot_be_written_with_is_refused(pattern):
+def test_rule_num_invalid_pattern_is_refused(pattern):
     with pytest.raises(DomainError) as refusal:
         check_pattern("pattern", pattern)
 

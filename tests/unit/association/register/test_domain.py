@@ -23,7 +23,7 @@ TODAY = date(2017, 2, 15)
 errors.register_messages(domain.SENTENCES)
 
 
-def refused(function, *args, **values) -> DomainError:
+def catch_refusal(function, *args, **values) -> DomainError:
     with pytest.raises(DomainError) as caught:
         function(*args, **values)
     assert errors.format_error(caught.value)
@@ -62,7 +62,7 @@ def test_rule_o9_case_numbers_follow_the_associations_own_pattern(pattern: str, 
     ],
 )
 def test_rule_o9_a_pattern_needs_year_and_serial_and_nothing_else(pattern: str):
-    refusal = refused(domain.check_case_pattern, pattern)
+    refusal = catch_refusal(domain.check_case_pattern, pattern)
 
     assert (refusal.code, refusal.field) == ("registry.pattern_fields", "case_pattern")
     assert "{år}/{nummer:4}" in errors.format_error(refusal)
@@ -70,7 +70,7 @@ def test_rule_o9_a_pattern_needs_year_and_serial_and_nothing_else(pattern: str):
 
 @pytest.mark.parametrize("pattern", ["{year}/{serial}?", "<{year}>{serial}", "{year}\n{serial}"])
 def test_rule_o9_a_pattern_holds_only_plain_signs(pattern: str):
-    assert refused(domain.check_case_pattern, pattern).code == "registry.pattern_signs"
+    assert catch_refusal(domain.check_case_pattern, pattern).code == "registry.pattern_signs"
 
 
 @given(
@@ -88,7 +88,7 @@ def test_a_number_by_another_pattern_is_not_read():
     assert domain.parse_case_number("{year}/{serial:04d}", "SF-2017-3") is None
 
 
-def record(**values) -> RecordFacts:
+def build_record_facts(**values) -> RecordFacts:
     facts = {
         "direction": RecordDirection.IN,
         "dated": TODAY,
@@ -108,11 +108,15 @@ def record(**values) -> RecordFacts:
     ],
 )
 def test_rule_o2_a_record_lacks_none_of_its_statutory_facts(values, field: str):
-    assert refused(domain.check_record, record(**values), today=TODAY).field == field
+    assert (
+        catch_refusal(domain.check_record, build_record_facts(**values), today=TODAY).field == field
+    )
 
 
-def test_rule_o2_what_is_made_inside_needs_no_other_party():
-    domain.check_record(record(direction=RecordDirection.INTERNAL, counterpart=""), today=TODAY)
+def test_rule_o2_internal_record_needs_no_counterpart():
+    domain.check_record(
+        build_record_facts(direction=RecordDirection.INTERNAL, counterpart=""), today=TODAY
+    )
 
 
 LATE = [
@@ -135,14 +139,14 @@ LATE = [
 
 @pytest.mark.parametrize(("dated", "registered_on", "late"), LATE)
 @pytest.mark.parametrize("direction", [RecordDirection.IN, RecordDirection.OUT])
-def test_rule_o1_what_came_or_went_is_registered_by_the_next_working_day(
+def test_rule_o1_incoming_or_outgoing_record_is_due_by_the_next_working_day(
     dated, registered_on, late, direction
 ):
     assert domain.count_days_late(direction, dated=dated, registered_on=registered_on) == late
     assert (registered_on <= domain.compute_registration_deadline(dated)) == (late == 0)
 
 
-def test_rule_o1_does_not_count_for_what_is_made_inside():
+def test_rule_o1_internal_record_is_never_late():
     day = date(2017, 1, 1)
 
     assert domain.count_days_late(RecordDirection.INTERNAL, dated=day, registered_on=TODAY) == 0
@@ -168,7 +172,7 @@ MARK = Confidentiality("26 kap. 1 § OSL", "Förbundet", TODAY)
     ],
 )
 def test_rule_o3_a_mark_has_provision_authority_and_day(mark, field: str):
-    assert refused(domain.check_confidentiality, mark, today=TODAY).field == field
+    assert catch_refusal(domain.check_confidentiality, mark, today=TODAY).field == field
     domain.check_confidentiality(MARK, today=TODAY)
 
 
@@ -183,7 +187,7 @@ def test_rule_o3_a_mark_has_provision_authority_and_day(mark, field: str):
 )
 def test_a_case_is_closed_and_opened_again(state, event, target):
     if target is None:
-        assert refused(domain.CASE_MACHINE.next_state, state, event, None).code.endswith(
+        assert catch_refusal(domain.CASE_MACHINE.next_state, state, event, None).code.endswith(
             "not_allowed"
         )
     else:
@@ -235,7 +239,7 @@ def test_a_case_is_found_however_its_number_is_written(text):
 
 
 @pytest.mark.parametrize("text", ["2017-03", "Budget 2017", "2017"])
-def test_what_is_no_case_number_is_looked_for_as_it_stands(text):
+def test_search_text_that_is_not_a_case_number_is_unchanged(text):
     assert domain.normalize_search_text("{year}/{serial:04d}", text) == text
 
 
@@ -250,10 +254,10 @@ def test_a_year_may_be_written_with_two_digits():
 
 def test_a_deadline_has_colour_only_when_the_office_must_act_or_the_day_has_passed():
     day = date(2017, 2, 15)
-    waits = [
+    deadlines = [
         domain.CaseDeadline("Registrera", day),
         domain.CaseDeadline("Svar", day, ours=False),
         domain.CaseDeadline("Svar", date(2017, 2, 14), ours=False),
     ]
 
-    assert [one.mark(day) for one in waits] == ["warning", "coming", "late"]
+    assert [deadline.mark(day) for deadline in deadlines] == ["warning", "coming", "late"]

@@ -38,12 +38,12 @@ def test_each_planned_day_reminds_once(today, last, reminded):
     assert due(today, last) is reminded
 
 
-def test_nobody_is_reminded_of_what_was_just_asked_or_just_reminded_of_by_hand():
+def test_no_reminder_right_after_the_request_or_a_manual_reminder():
     assert not due(BEFORE, since=BEFORE)
     assert not due(AFTER, last=DUE)
 
 
-def test_the_next_day_is_told_and_is_a_working_day():
+def test_next_reminder_day_is_a_working_day():
     def coming(today, last=None):
         return compute_next_reminder_day(
             DAYS, since=ASKED, due_on=DUE, last_sent_on=last, today=today
@@ -55,7 +55,7 @@ def test_the_next_day_is_told_and_is_a_working_day():
     assert coming(AFTER, last=AFTER) is None
 
 
-def test_what_comes_together_is_told_together():
+def test_arrivals_close_in_time_are_batched_into_one_notification():
     noon = datetime(2017, 2, 15, 12)  # noqa: DTZ001 -- only differences count
 
     def at(minutes):

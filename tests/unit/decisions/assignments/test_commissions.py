@@ -25,9 +25,9 @@ from app.kernel.core.actor import Actor, Role
 TODAY = date(2017, 6, 12)
 
 
-def row(**values: Any) -> CommissionRow:
+def build_row(**values: Any) -> CommissionRow:
     """Build an attested commission that is due in May and not reported."""
-    given: dict[str, Any] = {
+    defaults: dict[str, Any] = {
         "id": 1,
         "paragraph_id": 2,
         "what": "ta fram en plan",
@@ -47,7 +47,7 @@ def row(**values: Any) -> CommissionRow:
         "case_id": None,
         "case_number": "",
     }
-    return CommissionRow(**{**given, **values})
+    return CommissionRow(**{**defaults, **values})
 
 
 @pytest.mark.parametrize(
@@ -59,7 +59,7 @@ def row(**values: Any) -> CommissionRow:
         ("", ""),
     ],
 )
-def test_what_is_to_be_done_is_part_of_a_sentence(what, words):
+def test_task_is_normalised_for_use_in_a_sentence(what, words):
     assert normalize_task(what) == words
 
 
@@ -81,23 +81,21 @@ def test_the_clause_says_to_whom_what_and_by_when():
         ({"reported_on": TODAY}, CommissionState.REPORTED),
     ],
 )
-def test_a_commission_stands_when_its_paragraph_is_attested_and_is_late_after_its_day(
-    values, state
-):
-    assert row(**values).state(TODAY) is state
+def test_commission_state_follows_attestation_deadline_and_report(values, state):
+    assert build_row(**values).state(TODAY) is state
 
 
-def test_who_has_it_is_told_as_the_decision_says_with_the_person():
-    assert row().whom == "Förbundschefen (Helena Rosvall)"
-    assert row(to_words="Helena Rosvall").whom == "Helena Rosvall"
-    assert row(person="", person_id=None).whom == "Förbundschefen"
+def test_assignee_label_combines_decision_wording_and_person():
+    assert build_row().whom == "Förbundschefen (Helena Rosvall)"
+    assert build_row(to_words="Helena Rosvall").whom == "Helena Rosvall"
+    assert build_row(person="", person_id=None).whom == "Förbundschefen"
 
 
-def test_where_it_was_given_is_told_before_the_number_too():
-    assert row().given_at == "§ 63, 24 februari 2017"
-    assert row().listed_at == "§ 63, 2017-02-24"
-    assert row(paragraph="").listed_at == "2017-02-24"
-    assert row(paragraph="").given_at == "sammanträdet den 24 februari 2017"
+def test_origin_is_described_with_or_without_a_paragraph_number():
+    assert build_row().given_at == "§ 63, 24 februari 2017"
+    assert build_row().listed_at == "§ 63, 2017-02-24"
+    assert build_row(paragraph="").listed_at == "2017-02-24"
+    assert build_row(paragraph="").given_at == "sammanträdet den 24 februari 2017"
 
 
 def actor(role: Role | None = None, person_id: int = 1) -> Actor:
@@ -106,23 +104,23 @@ def actor(role: Role | None = None, person_id: int = 1) -> Actor:
 
 
 def test_rule_o5_before_the_paragraph_is_attested_only_the_office_sees_it():
-    waiting = row(stands=False)
+    waiting = build_row(stands=False)
     assert actor(Role.ADMINISTRATOR).may(READ_COMMISSION, waiting)
     for role in (Role.CHAIR, Role.AUDITOR, None):
         assert not actor(role, person_id=7).may(READ_COMMISSION, waiting)
         assert not actor(role, person_id=7).may(REPORT_COMMISSION, waiting)
     for role in (Role.REGULAR, Role.AUDITOR):
-        assert actor(role).may(READ_COMMISSION, row())
+        assert actor(role).may(READ_COMMISSION, build_row())
         assert actor(role).may(SEE_COMMISSIONS)
-        assert not actor(role).may(REPORT_COMMISSION, row())
+        assert not actor(role).may(REPORT_COMMISSION, build_row())
 
 
-def test_whoever_has_it_reads_and_reports_it():
-    assert actor(person_id=7).may(READ_COMMISSION, row())
-    assert actor(person_id=7).may(REPORT_COMMISSION, row())
-    assert not actor(person_id=8).may(READ_COMMISSION, row())
+def test_assignee_may_read_and_report_the_commission():
+    assert actor(person_id=7).may(READ_COMMISSION, build_row())
+    assert actor(person_id=7).may(REPORT_COMMISSION, build_row())
+    assert not actor(person_id=8).may(READ_COMMISSION, build_row())
     assert not actor().may(SEE_COMMISSIONS)
-    assert not READ_COMMISSION.allows(None, row())
+    assert not READ_COMMISSION.allows(None, build_row())
 
 
 HEAD = SimpleNamespace(
@@ -141,28 +139,30 @@ HEAD = SimpleNamespace(
     ("rows", "words"),
     [
         ([], "Alla uppdrag är redovisade."),
-        ([row()], "Ett uppdrag är öppet, varav ett försenat."),
-        ([row(due_on=None)], "Ett uppdrag är öppet."),
-        ([row(), row(due_on=None)], "2 uppdrag är öppna, varav ett försenat."),
-        ([row(), row()], "2 uppdrag är öppna, varav 2 försenade."),
+        ([build_row()], "Ett uppdrag är öppet, varav ett försenat."),
+        ([build_row(due_on=None)], "Ett uppdrag är öppet."),
+        ([build_row(), build_row(due_on=None)], "2 uppdrag är öppna, varav ett försenat."),
+        ([build_row(), build_row()], "2 uppdrag är öppna, varav 2 försenade."),
     ],
 )
 def test_the_list_begins_with_how_many_are_left(rows, words):
-    found = build_list_context(rows, HEAD, body="Styrelsen", today=TODAY)
-    assert found["inledning"] == words
+    context = build_list_context(rows, HEAD, body="Styrelsen", today=TODAY)
+    assert context["inledning"] == words
 
 
-def test_the_list_holds_what_is_left_and_what_was_reported_but_not_what_waits():
-    done = row(reported_on=date(2017, 5, 2), report="Klart.", due_on=None)
-    found: Any = build_list_context(
-        [row(), row(stands=False), done], HEAD, body="Styrelsen", today=TODAY
+def test_list_has_open_and_reported_commissions_but_no_unattested():
+    reported_row = build_row(reported_on=date(2017, 5, 2), report="Klart.", due_on=None)
+    context: Any = build_list_context(
+        [build_row(), build_row(stands=False), reported_row], HEAD, body="Styrelsen", today=TODAY
     )
-    assert [one["uppdrag"] for one in found["oppna"]] == ["Ta fram en plan"]
-    assert found["oppna"][0]["senast"] == "2017-05-31"
-    [reported] = found["redovisade"]
+    assert [entry["uppdrag"] for entry in context["oppna"]] == ["Ta fram en plan"]
+    assert context["oppna"][0]["senast"] == "2017-05-31"
+    [reported] = context["redovisade"]
     assert (reported["redovisat"], reported["redovisning"]) == ("2017-05-02", "Klart.")
     assert (
-        build_list_context([row(due_on=None)], HEAD, body="x", today=TODAY)["oppna"][0]["senast"]
+        build_list_context([build_row(due_on=None)], HEAD, body="x", today=TODAY)["oppna"][0][
+            "senast"
+        ]
         == ""
     )
     empty = build_list_context([], HEAD, body="x", today=TODAY)
@@ -170,5 +170,5 @@ def test_the_list_holds_what_is_left_and_what_was_reported_but_not_what_waits():
 
 
 def test_the_clause_is_generated_from_the_commission():
-    commission = row(to_words="LSG", what="boka lokal", due_on=date(2017, 5, 1))
+    commission = build_row(to_words="LSG", what="boka lokal", due_on=date(2017, 5, 1))
     assert commission.clause == format_commission_clause("LSG", "boka lokal", date(2017, 5, 1))

@@ -48,7 +48,7 @@ def test_a_decision_that_lacks_something_is_refused_on_its_field(changes, field)
     assert refused.value.field == field
 
 
-def test_a_whole_decision_is_let_through():
+def test_complete_decision_is_accepted():
     check_decision(facts(), today=TODAY)
     check_decision(facts(kind=DecisionKind.URGENT, urgency="Kursen börjar i morgon"), today=TODAY)
 

@@ -21,7 +21,7 @@ from app.decisions.extracts.domain import (
 )
 from app.decisions.extracts.notifications import render_extract_email
 
-KNOWN = [
+CONTACTS = [
     Contact("Åsa Öberg", "Norrsele kommun", "asa@norrsele.example"),
     Contact("Per Ek", "Norrsele kommun", "per@norrsele.example"),
     Contact("Lyftet", "Vuxenskolan Älvby", "lyftet@alvby.example"),
@@ -42,19 +42,23 @@ NOON = datetime(2016, 11, 21, 12, tzinfo=UTC)
     ],
 )
 def test_the_register_suggests_an_address_where_names_agree(line, address, others) -> None:
-    found = suggest_delivery(line, KNOWN)
+    suggestion = suggest_delivery(line, CONTACTS)
 
-    assert (found.way, found.address, found.others) == (DeliveryMethod.MAIL, address, others)
+    assert (suggestion.way, suggestion.address, suggestion.others) == (
+        DeliveryMethod.MAIL,
+        address,
+        others,
+    )
 
 
 def test_what_is_put_in_the_own_file_is_suggested_not_to_be_sent() -> None:
-    assert suggest_delivery("Akten.", KNOWN) == Suggestion(
+    assert suggest_delivery("Akten.", CONTACTS) == Suggestion(
         DeliveryMethod.NOT_NEEDED, note="Utdraget finns i ärendets akt."
     )
 
 
 def test_a_suggestion_says_whose_address_it_is() -> None:
-    assert suggest_delivery("Per Ek", KNOWN).note == "Per Ek, Norrsele kommun"
+    assert suggest_delivery("Per Ek", CONTACTS).note == "Per Ek, Norrsele kommun"
 
 
 @pytest.mark.parametrize(
@@ -82,7 +86,7 @@ def test_a_line_means_the_applicant_by_the_word_or_the_name(line, organisation, 
         (Sent(DeliveryMethod.LETTER, posted_on=date(2016, 11, 21)), DeliveryState.POSTED),
     ],
 )
-def test_how_far_it_has_come_follows_from_what_is_known(sent, expected) -> None:
+def test_delivery_state_is_derived_from_the_delivery_facts(sent, expected) -> None:
     assert derive_state(sent) is expected
 
 
@@ -105,7 +109,9 @@ def test_what_is_not_needed_or_comes_by_a_decision_letter_is_not_waited_for() ->
     assert set(MARKS) == set(DeliveryState) - by_mail
 
 
-def written(*paragraphs: DecidedParagraph, contact: str = "0950-123 45", body: str = "Styrelsen"):
+def build_test_email(
+    *paragraphs: DecidedParagraph, contact: str = "0950-123 45", body: str = "Styrelsen"
+):
     return render_extract_email(
         paragraphs,
         association="Samordningsförbundet Älvbygden",
@@ -119,8 +125,8 @@ def written(*paragraphs: DecidedParagraph, contact: str = "0950-123 45", body: s
     )
 
 
-def test_the_mail_tells_what_was_decided_in_which_paragraph() -> None:
-    made = written(
+def test_email_states_the_decision_of_each_paragraph() -> None:
+    email = build_test_email(
         DecidedParagraph("§ 5", "Val", "Samordningsförbundet beslutar", ("välja Åsa Öberg",)),
         DecidedParagraph(
             "§ 6", "Budget", "Samordningsförbundet beslutar", ("anta budgeten", "återkomma")
@@ -128,30 +134,30 @@ def test_the_mail_tells_what_was_decided_in_which_paragraph() -> None:
         DecidedParagraph("§ 7", "Information", "", ()),
     )
 
-    assert made.heading == "Protokollsutdrag §§ 5–6, sammanträdet den 18 november 2016"
-    assert "§ 5 Val\nSamordningsförbundet beslutar att välja Åsa Öberg.\n" in made.body
+    assert email.heading == "Protokollsutdrag §§ 5–6, sammanträdet den 18 november 2016"
+    assert "§ 5 Val\nSamordningsförbundet beslutar att välja Åsa Öberg.\n" in email.body
     assert (
         "§ 6 Budget\nSamordningsförbundet beslutar\n– att anta budgeten\n– att återkomma"
-        in made.body
+        in email.body
     )
-    assert "\n§ 7 Information\n" in made.body
-    assert "Protokollet justerades den 21 november 2016." in made.body
-    assert "Med vänlig hälsning\nSamordningsförbundet Älvbygden\n\n--\n" in made.body
+    assert "\n§ 7 Information\n" in email.body
+    assert "Protokollet justerades den 21 november 2016." in email.body
+    assert "Med vänlig hälsning\nSamordningsförbundet Älvbygden\n\n--\n" in email.body
 
 
 def test_the_mail_about_a_paragraph_without_a_decision_does_not_tell_how_to_appeal() -> None:
-    assert "överklagar" not in written(DecidedParagraph("§ 7", "Information", "", ())).body
+    assert "överklagar" not in build_test_email(DecidedParagraph("§ 7", "Information", "", ())).body
 
 
-def test_rule_a5_the_mail_about_any_decision_tells_how_to_appeal() -> None:
-    made = written(
+def test_rule_a5_email_about_any_decision_explains_how_to_appeal() -> None:
+    email = build_test_email(
         DecidedParagraph("§ 5", "Ansökan", "Förbundet beslutar", ("inte bevilja",)), contact=""
     )
 
-    assert "Så överklagar du\nSkriv till förvaltningsrätten." in made.body
-    assert "\n\n\n" not in made.body
+    assert "Så överklagar du\nSkriv till förvaltningsrätten." in email.body
+    assert "\n\n\n" not in email.body
 
 
-def test_a_body_with_a_short_name_keeps_its_letters() -> None:
-    assert "med LSG i " in written(body="LSG").body
-    assert "med styrelsen i " in written().body
+def test_abbreviated_body_name_keeps_its_capitals() -> None:
+    assert "med LSG i " in build_test_email(body="LSG").body
+    assert "med styrelsen i " in build_test_email().body

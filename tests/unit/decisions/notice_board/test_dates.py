@@ -114,28 +114,30 @@ NOON = datetime(2017, 2, 15, 12, tzinfo=UTC)
 TOLERANCE = timedelta(hours=12)
 
 
-def hours(*pairs: tuple[float, float]) -> list[Span]:
-    return [Span(NOON + timedelta(hours=a), NOON + timedelta(hours=b)) for a, b in pairs]
+def build_spans(*pairs: tuple[float, float]) -> list[Span]:
+    return [
+        Span(NOON + timedelta(hours=start), NOON + timedelta(hours=end)) for start, end in pairs
+    ]
 
 
 @pytest.mark.parametrize(
     ("spans", "until", "expected"),
     [
-        (hours((0, 48)), 48, None),
-        (hours((0, 10), (20, 48)), 48, None),
-        (hours((0, 10), (22, 48)), 48, None),
-        (hours((0, 10), (22.5, 48)), 48, (10, 22.5)),
-        (hours((0, 10), (40, 48)), 20, None),
-        (hours(), 12, None),
-        (hours(), 12.5, (0, 12.5)),
-        (hours((-50, -20), (3, 48)), 48, None),
-        (hours((-50, 5)), 17, None),
-        (hours((-50, 5)), 18, (5, 18)),
-        (hours((-50, 5), (6, 7)), 30, (7, 30)),
-        (hours((0, 10), (40, 41)), 30, (10, 30)),
+        (build_spans((0, 48)), 48, None),
+        (build_spans((0, 10), (20, 48)), 48, None),
+        (build_spans((0, 10), (22, 48)), 48, None),
+        (build_spans((0, 10), (22.5, 48)), 48, (10, 22.5)),
+        (build_spans((0, 10), (40, 48)), 20, None),
+        (build_spans(), 12, None),
+        (build_spans(), 12.5, (0, 12.5)),
+        (build_spans((-50, -20), (3, 48)), 48, None),
+        (build_spans((-50, 5)), 17, None),
+        (build_spans((-50, 5)), 18, (5, 18)),
+        (build_spans((-50, 5), (6, 7)), 30, (7, 30)),
+        (build_spans((0, 10), (40, 41)), 30, (10, 30)),
     ],
 )
-def test_k20_a_time_longer_than_tolerated_when_nobody_saw_the_notice_is_found(
+def test_k20_gaps_beyond_the_tolerance_are_found(
     spans: list[Span], until: float, expected: tuple[float, float] | None
 ) -> None:
     limits: dict[str, Any] = {
@@ -144,11 +146,13 @@ def test_k20_a_time_longer_than_tolerated_when_nobody_saw_the_notice_is_found(
         "tolerance": TOLERANCE,
     }
 
-    found = domain.find_display_gaps(spans, **limits)
+    gaps = domain.find_display_gaps(spans, **limits)
 
-    wanted = [domain.Pause(*(NOON + timedelta(hours=h) for h in expected))] if expected else []
-    assert list(found) == wanted
-    assert domain.find_display_gaps(spans, found, **limits) == ()
+    expected_gaps = (
+        [domain.Pause(*(NOON + timedelta(hours=h) for h in expected))] if expected else []
+    )
+    assert list(gaps) == expected_gaps
+    assert domain.find_display_gaps(spans, gaps, **limits) == ()
 
 
 def test_k20_the_hour_of_summer_time_is_no_pause() -> None:
@@ -160,25 +164,29 @@ def test_k20_the_hour_of_summer_time_is_no_pause() -> None:
 def test_k20_a_notice_that_was_seen_all_the_time_was_shown_every_day() -> None:
     until = NOON + timedelta(hours=48)
 
-    found = domain.compute_display_record(hours((-5, 20), (21, 48)), posted_at=NOON, until=until)
+    display = domain.compute_display_record(
+        build_spans((-5, 20), (21, 48)), posted_at=NOON, until=until
+    )
 
-    assert (found.days, found.days_seen) == (3, 3)
-    assert found.longest == timedelta(hours=1)
-    assert [(one.begins, one.ends) for one in found.pauses] == [
+    assert (display.days, display.days_seen) == (3, 3)
+    assert display.longest == timedelta(hours=1)
+    assert [(pause.begins, pause.ends) for pause in display.pauses] == [
         (NOON + timedelta(hours=20), NOON + timedelta(hours=21))
     ]
-    assert found.sentence == "Visad 3 dagar av 3, längsta uppehåll 1 timme."
+    assert display.sentence == "Visad 3 dagar av 3, längsta uppehåll 1 timme."
 
 
-def test_k20_days_and_pauses_in_which_nobody_saw_the_notice_are_told() -> None:
+def test_k20_unseen_days_and_pauses_are_counted() -> None:
     until = NOON + timedelta(hours=72)
 
-    found = domain.compute_display_record(hours((1, 2), (60, 61)), posted_at=NOON, until=until)
+    display = domain.compute_display_record(
+        build_spans((1, 2), (60, 61)), posted_at=NOON, until=until
+    )
     never = domain.compute_display_record([], posted_at=NOON, until=until)
     nothing = domain.compute_display_record([], posted_at=NOON, until=NOON)
 
-    assert (found.days, found.days_seen) == (4, 2)
-    assert [one.length for one in found.pauses] == [
+    assert (display.days, display.days_seen) == (4, 2)
+    assert [pause.length for pause in display.pauses] == [
         timedelta(hours=1),
         timedelta(hours=58),
         timedelta(hours=11),
@@ -188,11 +196,11 @@ def test_k20_days_and_pauses_in_which_nobody_saw_the_notice_are_told() -> None:
 
 
 def test_k20_a_pause_between_two_looks_counts_even_inside_a_span() -> None:
-    seen = [Span(NOON, NOON + timedelta(hours=5), timedelta(minutes=4))]
+    spans = [Span(NOON, NOON + timedelta(hours=5), timedelta(minutes=4))]
 
-    found = domain.compute_display_record(seen, posted_at=NOON, until=NOON + timedelta(hours=5))
+    display = domain.compute_display_record(spans, posted_at=NOON, until=NOON + timedelta(hours=5))
 
-    assert found.sentence == "Visad 1 dag av 1, längsta uppehåll 4 minuter."
+    assert display.sentence == "Visad 1 dag av 1, längsta uppehåll 4 minuter."
 
 
 @pytest.mark.parametrize(

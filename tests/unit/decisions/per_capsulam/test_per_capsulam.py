@@ -59,14 +59,14 @@ def test_rule_pc_nothing_stops_a_question_that_is_complete():
         ({"nobody_recused": False}, "per_capsulam.recusal"),
     ],
 )
-def test_rule_pc_what_is_lacking_is_told_before_it_is_sent(change, code):
+def test_rule_pc_each_unmet_condition_blocks_sending(change, code):
     facts = replace(FULL, **change)
     assert per_capsulam_machine.blocking_reasons(PcState.DRAFT, PcEvent.SEND, facts) == [code]
 
 
 @pytest.mark.parametrize("state", PcState)
 @pytest.mark.parametrize("event", PcEvent)
-def test_what_has_ended_stays_ended(state, event):
+def test_ended_question_allows_no_events(state, event):
     allowed = per_capsulam_machine.allowed_events(state)
     if event in allowed:
         assert state in {PcState.DRAFT, PcState.ASKED}

@@ -169,7 +169,7 @@ def test_spans_lie_in_the_text_in_order_and_never_overlap(text):
         at = end
 
 
-def test_a_finding_shows_the_office_where_it_stands():
+def test_finding_has_its_location_and_surrounding_text():
     data = public(background("Anna Persson, 811228-9874, har sökt."))
     (finding,) = list_findings(data)
 
@@ -189,7 +189,7 @@ def test_findings_come_in_the_order_of_the_minutes_a_secret_paragraph_before_its
         plats_och_tid="Kommunhuset, telefon 0910-12 34 50",
     )
 
-    assert [(one.kind, one.where) for one in list_findings(data)] == [
+    assert [(finding.kind, finding.where) for finding in list_findings(data)] == [
         (Kind.TELEPHONE, "Första sidan, Plats och tid"),
         (Kind.CONFIDENTIALITY, "§ 57"),
         (Kind.TELEPHONE, "§ 57, Bakgrund"),

@@ -57,13 +57,13 @@ def mask(start, end, kind=Kind.TELEPHONE, path=TEXT, provision=""):
     return Decision(key, kind, Verdict.MASK, Passage(path, start, end), provision)
 
 
-def held(*decisions):
+def decisions_in_force(*decisions):
     return map_decisions_in_force(decisions)
 
 
-def code(act, *args, **values):
+def catch_error(function, *args, **values):
     with pytest.raises(DomainError) as refused:
-        act(*args, **values)
+        function(*args, **values)
     return refused.value.code, refused.value.field
 
 
@@ -84,29 +84,32 @@ def test_rule_gdpr_signatures_addresses_and_figures_are_left_out_of_what_is_show
     assert data["paragrafer"][0]["bilagor"] == [{"text": "Bilaga 1, Karta"}]
 
 
-def test_whoever_signed_a_part_of_the_minutes_is_told_with_it():
-    told = describe_signature("Eva Öberg", "ordförande", "§§ 57–63", "2016-11-28")
+def test_signature_line_names_the_paragraphs_that_were_signed():
+    sentence = describe_signature("Eva Öberg", "ordförande", "§§ 57–63", "2016-11-28")
 
-    assert told == "Justerat av Eva Öberg, ordförande (§§ 57–63), den 28 november 2016."
+    assert sentence == "Justerat av Eva Öberg, ordförande (§§ 57–63), den 28 november 2016."
 
 
-def test_rule_gdpr_what_is_new_in_the_frozen_data_is_not_shown_by_itself():
+def test_rule_gdpr_unknown_fields_in_the_frozen_data_are_not_published():
     data = public(paragraph(anteckning_om_person="Anna"), nytt="Anna")
 
     assert "Anna" not in json.dumps(data)
 
 
-def test_words_keep_their_look_beside_what_is_masked():
+def test_text_beside_a_mask_keeps_its_formatting():
     text = "Ring **070-123 45 67** eller [Anna](https://x.se), _i dag_."
     blocks = parse_prose(f"{text}\nNamn | Tel\nBo | 070-123 45 67", marked=True)
     data = public(paragraph(bakgrund=blocks))
     decisions = [
-        Decision(one.key, one.kind, Verdict.MASK, one.passage, "") for one in list_findings(data)
+        Decision(finding.key, finding.kind, Verdict.MASK, finding.passage, "")
+        for finding in list_findings(data)
     ]
 
-    line, table = apply_masks(data, held(*decisions))["paragrafer"][0]["bakgrund"]
+    line, table = apply_masks(data, decisions_in_force(*decisions))["paragrafer"][0]["bakgrund"]
 
-    assert [one for one in split_spans(line["stycke"], line["utseende"]) if one[1:] != PLAIN] == [
+    assert [
+        span for span in split_spans(line["stycke"], line["utseende"]) if span[1:] != PLAIN
+    ] == [
         ("[maskat: telefonnummer]", True, False, ""),
         ("Anna", False, False, "https://x.se"),
         ("i dag", False, True, ""),
@@ -115,16 +118,17 @@ def test_words_keep_their_look_beside_what_is_masked():
     assert cells == [["Bo", "[maskat: telefonnummer]"]]
 
 
-def test_a_mask_takes_the_look_of_the_words_that_it_hides():
+def test_mask_takes_the_formatting_of_the_hidden_text():
     data = public(paragraph(bakgrund=parse_prose("Ring 070-**123 45** 67 _nu_", marked=True)))
 
-    [block] = apply_masks(data, held(mask(5, 18)))["paragrafer"][0]["bakgrund"]
+    [block] = apply_masks(data, decisions_in_force(mask(5, 18)))["paragrafer"][0]["bakgrund"]
 
-    shown = [
-        (one.text, one.bold, one.italic) for one in split_spans(block["stycke"], block["utseende"])
+    styled = [
+        (span.text, span.bold, span.italic)
+        for span in split_spans(block["stycke"], block["utseende"])
     ]
     word = "[maskat: telefonnummer]"
-    assert shown == [
+    assert styled == [
         ("Ring ", False, False),
         (word, True, False),
         (" ", False, False),
@@ -132,15 +136,15 @@ def test_a_mask_takes_the_look_of_the_words_that_it_hides():
     ]
 
 
-def test_what_the_address_of_a_link_tells_is_found_and_the_search_has_only_words():
+def test_link_urls_are_screened_and_left_out_of_the_search_text():
     text = "[Anna](mailto:anna@x.se)"
     data = public(paragraph(bakgrund=parse_prose(text, marked=True)))
 
-    [found] = list_findings(data)
-    decision = Decision(found.key, found.kind, Verdict.MASK, found.passage, "")
-    made = apply_masks(data, held(decision))["paragrafer"][0]
+    [finding] = list_findings(data)
+    decision = Decision(finding.key, finding.kind, Verdict.MASK, finding.passage, "")
+    masked_paragraph = apply_masks(data, decisions_in_force(decision))["paragrafer"][0]
 
-    [block] = made["bakgrund"]
+    [block] = masked_paragraph["bakgrund"]
     assert [*split_spans(block["stycke"], block["utseende"])] == [("Anna", *PLAIN)]
     assert "x.se" not in build_search_text(data["paragrafer"][0])
 
@@ -150,15 +154,19 @@ def test_rule_gdpr_a_link_goes_with_its_masked_words():
         paragraph(bakgrund=parse_prose("[Brevet](https://x.se/stina-ek) kom", marked=True))
     )
 
-    assert "stina-ek" not in str(apply_masks(data, held(mask(0, 6, Kind.PERSONAL_DATA))))
+    assert "stina-ek" not in str(
+        apply_masks(data, decisions_in_force(mask(0, 6, Kind.PERSONAL_DATA)))
+    )
 
 
-def test_a_passage_becomes_why_it_was_masked():
+def test_masked_passage_is_replaced_by_its_reason():
     data = public(background("Ring 070-123 45 67 i dag."))
 
-    made = apply_masks(data, held(mask(5, 18)))
+    snapshot = apply_masks(data, decisions_in_force(mask(5, 18)))
 
-    assert made["paragrafer"][0]["bakgrund"] == [{"stycke": "Ring [maskat: telefonnummer] i dag."}]
+    assert snapshot["paragrafer"][0]["bakgrund"] == [
+        {"stycke": "Ring [maskat: telefonnummer] i dag."}
+    ]
     assert data["paragrafer"][0]["bakgrund"] == [{"stycke": "Ring 070-123 45 67 i dag."}]
 
 
@@ -174,73 +182,86 @@ def test_a_passage_becomes_why_it_was_masked():
         ),
     ],
 )
-def test_masks_that_overlap_become_one_and_others_stand_apart(decisions, text):
-    made = apply_masks(public(background("abcdefghij")), held(*decisions))
+def test_overlapping_masks_merge_and_others_stay_separate(decisions, text):
+    snapshot = apply_masks(public(background("abcdefghij")), decisions_in_force(*decisions))
 
-    assert made["paragrafer"][0]["bakgrund"][0]["stycke"] == text
+    assert snapshot["paragrafer"][0]["bakgrund"][0]["stycke"] == text
 
 
 def test_rule_gdpr_what_is_masked_in_a_paragraph_is_masked_where_its_correction_quotes_it():
     data = public(background("Bo Ek yrkar avslag."), paragraph(58))
-    for one in data["paragrafer"]:
-        one["rattelser"] = ["”Bo\u00a0Ek yrkar avslag” ska vara ”Bo Ek yrkar bifall”."]
+    for row in data["paragrafer"]:
+        row["rattelser"] = ["”Bo\u00a0Ek yrkar avslag” ska vara ”Bo Ek yrkar bifall”."]
 
-    own, other = apply_masks(data, held(mask(0, 5, Kind.PERSONAL_DATA)))["paragrafer"]
+    masked_paragraph, other = apply_masks(data, decisions_in_force(mask(0, 5, Kind.PERSONAL_DATA)))[
+        "paragrafer"
+    ]
 
     word = "[maskat: personuppgift]"
-    assert own["rattelser"] == [f"”{word} yrkar avslag” ska vara ”{word} yrkar bifall”."]
+    assert masked_paragraph["rattelser"] == [
+        f"”{word} yrkar avslag” ska vara ”{word} yrkar bifall”."
+    ]
     assert other["rattelser"] == data["paragrafer"][1]["rattelser"]
 
 
-def test_rule_o3_a_whole_paragraph_leaves_number_and_case():
+def test_rule_o3_wholly_masked_paragraph_keeps_only_number_and_case():
     data = public(
         paragraph(57, narvaro=["Stängda dörrar."], beslut=["bevilja"], beslut_inledning="Beslut"),
         paragraph(58),
     )
     whole = Decision("k", Kind.CONFIDENTIALITY, Verdict.MASK, Passage("paragrafer.0"), OSL)
 
-    one, other = apply_masks(data, held(whole))["paragrafer"]
+    masked_paragraph, other = apply_masks(data, decisions_in_force(whole))["paragrafer"]
 
     word = f"[maskat: sekretess, {OSL}]"
-    assert (one["nummer"], one["dnr"], one["rubrik"]) == ("§ 57", "2016/0044", word)
-    assert [text for _, text in iter_texts(one)] == [word, word]
+    assert (masked_paragraph["nummer"], masked_paragraph["dnr"], masked_paragraph["rubrik"]) == (
+        "§ 57",
+        "2016/0044",
+        word,
+    )
+    assert [text for _, text in iter_texts(masked_paragraph)] == [word, word]
     assert other == data["paragrafer"][1]
 
 
 def test_the_latest_decision_holds_and_what_is_undone_is_undecided_again():
     data = public(background("Ring 070-123 45 67."))
-    found = list_findings(data)
-    first = Decision(found[0].key, Kind.TELEPHONE, Verdict.MASK, found[0].passage)
-    stands = Decision(found[0].key, Kind.TELEPHONE, Verdict.STAND, found[0].passage, reason="Växel")
-    undone = Decision(found[0].key, Kind.TELEPHONE, Verdict.UNDONE, found[0].passage)
+    all_findings = list_findings(data)
+    first = Decision(all_findings[0].key, Kind.TELEPHONE, Verdict.MASK, all_findings[0].passage)
+    keep = Decision(
+        all_findings[0].key, Kind.TELEPHONE, Verdict.STAND, all_findings[0].passage, reason="Växel"
+    )
+    undone = Decision(all_findings[0].key, Kind.TELEPHONE, Verdict.UNDONE, all_findings[0].passage)
 
-    assert list_undecided(found, held()) == found
-    assert held(first, stands) == {found[0].key: stands}
-    assert apply_masks(data, held(first, stands)) == data
-    assert list_undecided(found, held(first, undone)) == found
+    assert list_undecided(all_findings, decisions_in_force()) == all_findings
+    assert decisions_in_force(first, keep) == {all_findings[0].key: keep}
+    assert apply_masks(data, decisions_in_force(first, keep)) == data
+    assert list_undecided(all_findings, decisions_in_force(first, undone)) == all_findings
 
 
 def _finding(kind, text="070-123 45 67"):
     return SecrecyFinding("k", kind, Passage(TEXT, 0, 3), "§ 57, Bakgrund", text=text)
 
 
-def test_rule_gdpr_only_what_somebody_says_is_no_personnummer_may_stand():
+def test_rule_gdpr_apparent_personnummer_stays_visible_only_with_an_explanation():
     finding = _finding(Kind.PERSONAL_NUMBER)
 
-    assert code(check_verdict, finding, Verdict.STAND) == ("disclosure.no_other_number", "reason")
+    assert catch_error(check_verdict, finding, Verdict.STAND) == (
+        "disclosure.no_other_number",
+        "reason",
+    )
     check_verdict(finding, Verdict.STAND, reason="Det är en period")
     check_verdict(finding, Verdict.MASK)
 
 
-def test_rule_gdpr_what_stands_has_a_reason_and_what_is_secret_a_provision_or_a_trial():
+def test_rule_gdpr_verdicts_require_a_reason_or_a_provision():
     telephone, secret = _finding(Kind.TELEPHONE), _finding(Kind.CONFIDENTIALITY, "")
 
-    assert code(check_verdict, telephone, Verdict.STAND, reason=" ") == (
+    assert catch_error(check_verdict, telephone, Verdict.STAND, reason=" ") == (
         "disclosure.no_reason",
         "reason",
     )
-    assert code(check_verdict, secret, Verdict.STAND) == ("disclosure.no_trial", "reason")
-    assert code(check_verdict, secret, Verdict.MASK, provision=" ") == (
+    assert catch_error(check_verdict, secret, Verdict.STAND) == ("disclosure.no_trial", "reason")
+    assert catch_error(check_verdict, secret, Verdict.MASK, provision=" ") == (
         "disclosure.no_provision",
         "provision",
     )
@@ -250,12 +271,12 @@ def test_rule_gdpr_what_stands_has_a_reason_and_what_is_secret_a_provision_or_a_
     check_provision(OSL)
 
 
-def test_rule_gdpr_no_word_about_a_masking_tells_what_is_masked():
-    assert code(check_no_leak, "Storgatan", reason="på storgatan") == (
+def test_rule_gdpr_reason_and_provision_may_not_reveal_the_masked_text():
+    assert catch_error(check_no_leak, "Storgatan", reason="på storgatan") == (
         "disclosure.holds_masked",
         "reason",
     )
-    assert code(check_no_leak, "", provision="811228-9874") == (
+    assert catch_error(check_no_leak, "", provision="811228-9874") == (
         "disclosure.holds_number",
         "provision",
     )
@@ -280,11 +301,11 @@ def test_a_passage_is_masked_everywhere_in_the_part_that_is_chosen():
     assert find_occurrences(data, place=None, part="plats_och_tid", text="Anna") == [
         Passage("plats_och_tid", 4, 8)
     ]
-    assert code(find_occurrences, data, place=1, part="beslut", text="Anna") == (
+    assert catch_error(find_occurrences, data, place=1, part="beslut", text="Anna") == (
         "disclosure.not_there",
         "text",
     )
-    assert code(find_occurrences, data, place=0, part="", text=" A ") == (
+    assert catch_error(find_occurrences, data, place=0, part="", text=" A ") == (
         "disclosure.too_short",
         "text",
     )
@@ -292,20 +313,22 @@ def test_a_passage_is_masked_everywhere_in_the_part_that_is_chosen():
 
 def test_rule_gdpr_nothing_is_published_while_something_is_undecided_or_a_number_left():
     data = public(background(" ".join(["811228-9874"] * 7)))
-    found = list_findings(data)
-    every = {one.key: mask(one.passage.start, one.passage.end) for one in found}
+    all_findings = list_findings(data)
+    decisions = {
+        finding.key: mask(finding.passage.start, finding.passage.end) for finding in all_findings
+    }
 
     with pytest.raises(DomainError) as refused:
-        check_publishable(data, found, {})
+        check_publishable(data, all_findings, {})
     assert refused.value.code == "disclosure.undecided"
     assert str(refused.value.details["left"]).endswith(" och 2 till.")
     with pytest.raises(DomainError) as few:
-        check_publishable(data, found[:1], {})
+        check_publishable(data, all_findings[:1], {})
     assert few.value.details["left"] == "avgör först personnummer i § 57, Bakgrund."
-    with pytest.raises(DomainError) as left:
-        check_publishable(data, found, every)
-    assert left.value.details["places"] == "§ 57, Bakgrund"
-    check_publishable(apply_masks(data, every), found, every)
+    with pytest.raises(DomainError) as number_left:
+        check_publishable(data, all_findings, decisions)
+    assert number_left.value.details["places"] == "§ 57, Bakgrund"
+    check_publishable(apply_masks(data, decisions), all_findings, decisions)
 
 
 @given(
@@ -316,14 +339,14 @@ def test_rule_gdpr_nothing_is_published_while_something_is_undecided_or_a_number
 )
 def test_rule_gdpr_masking_all_that_is_found_leaves_nothing_to_find(words):
     data = public(background(" ".join(words)))
-    every = {
-        one.key: Decision(one.key, one.kind, Verdict.MASK, one.passage)
-        for one in list_findings(data)
+    decisions = {
+        finding.key: Decision(finding.key, finding.kind, Verdict.MASK, finding.passage)
+        for finding in list_findings(data)
     }
-    made = apply_masks(data, every)
+    snapshot = apply_masks(data, decisions)
 
-    assert list_remaining_personal_numbers(made) == []
-    assert not [text for _, text in iter_texts(made) if find_sensitive_spans(text)]
+    assert list_remaining_personal_numbers(snapshot) == []
+    assert not [text for _, text in iter_texts(snapshot) if find_sensitive_spans(text)]
 
 
 def test_every_reason_is_explained_once_in_words():
@@ -341,18 +364,20 @@ def test_every_reason_is_explained_once_in_words():
     assert format_mask(Kind.CONFIDENTIALITY, " [1] ") == "[maskat: sekretess, 1]"
 
 
-def test_an_earlier_version_that_shows_what_is_masked_now_is_known():
-    shown = public(background("Anna bor här."))
-    hidden = apply_masks(shown, held(mask(0, 4, Kind.PERSONAL_DATA)))
-    corrected = apply_masks(shown, held())
+def test_later_version_that_masks_more_is_detected():
+    unmasked = public(background("Anna bor här."))
+    hidden = apply_masks(unmasked, decisions_in_force(mask(0, 4, Kind.PERSONAL_DATA)))
+    corrected = apply_masks(unmasked, decisions_in_force())
     corrected["paragrafer"][0]["rattelser"] = ["Rättelse: [maskat: personuppgift]"]
 
-    assert hides_more(shown, hidden)
-    assert not hides_more(hidden, shown)
+    assert hides_more(unmasked, hidden)
+    assert not hides_more(hidden, unmasked)
     assert not hides_more(hidden, hidden)
-    assert not hides_more(shown, corrected)
+    assert not hides_more(unmasked, corrected)
     whole = Decision("k", Kind.CONFIDENTIALITY, Verdict.MASK, Passage("paragrafer.0"), OSL)
-    assert hides_more(public(paragraph()), apply_masks(public(paragraph()), held(whole)))
+    assert hides_more(
+        public(paragraph()), apply_masks(public(paragraph()), decisions_in_force(whole))
+    )
 
 
 def test_a_snapshot_has_one_hash_whatever_the_order_of_its_keys():
@@ -364,7 +389,7 @@ def test_a_snapshot_has_one_hash_whatever_the_order_of_its_keys():
     assert len(hash_finding_key("k")) == 12
 
 
-def test_places_are_told_in_words_and_have_an_anchor():
+def test_paths_have_labels_and_paragraphs_have_anchors_and_search_text():
     data = public(paragraph(63, nummer="§ 63/2026"))
 
     assert describe_path(data, "paragrafer.0") == "§ 63/2026"
@@ -373,8 +398,11 @@ def test_places_are_told_in_words_and_have_an_anchor():
     assert build_anchor("§ 63/2026") == "p-63-2026"
     assert build_anchor("Nvsf 88") == "p-Nvsf-88"
     assert build_search_text(data["paragrafer"][0]) == "Ansökan om medel"
-    told = paragraph(beslut_inledning="Förbundet beslutar", beslut=["bevilja 90 000 kr"])
-    assert build_search_text(public(told)["paragrafer"][0]) == "Ansökan om medel\nbevilja 90 000 kr"
+    with_decision = paragraph(beslut_inledning="Förbundet beslutar", beslut=["bevilja 90 000 kr"])
+    assert (
+        build_search_text(public(with_decision)["paragrafer"][0])
+        == "Ansökan om medel\nbevilja 90 000 kr"
+    )
 
 
 @pytest.mark.parametrize(
@@ -408,10 +436,10 @@ def test_what_was_searched_for_is_marked_in_the_words_around_it():
 
 
 @given(st.text(max_size=400), st.text(min_size=1, max_size=10))
-def test_a_highlight_is_a_part_of_the_text(text, wanted):
-    shown = "".join(piece.text for piece in highlight_matches(text, wanted)).strip("… ")
+def test_a_highlight_is_a_part_of_the_text(text, search_words):
+    excerpt = "".join(piece.text for piece in highlight_matches(text, search_words)).strip("… ")
 
-    assert shown in " ".join(text.split())
+    assert excerpt in " ".join(text.split())
 
 
 def test_absent_members_are_published_as_the_signed_minutes_have_them():

@@ -33,9 +33,9 @@ MAIN = {
 def archive(parts: dict[str, bytes | str]) -> bytes:
     """Return a zip with these parts."""
     out = BytesIO()
-    with zipfile.ZipFile(out, "w", zipfile.ZIP_DEFLATED) as made:
+    with zipfile.ZipFile(out, "w", zipfile.ZIP_DEFLATED) as zip_file:
         for name, content in parts.items():
-            made.writestr(name, content)
+            zip_file.writestr(name, content)
     return out.getvalue()
 
 

@@ -80,7 +80,7 @@ def test_sizes_are_written_for_people(size: int, words: str):
 
 
 @pytest.mark.parametrize(
-    ("typed", "kept"),
+    ("typed", "expected"),
     [
         ("Bilaga 1 – Budget", "Budget"),
         ("bilaga nr 12: Budget 2018", "Budget 2018"),
@@ -98,12 +98,12 @@ def test_sizes_are_written_for_people(size: int, words: str):
         ("Bilaga i arbetet", "Bilaga i arbetet"),
     ],
 )
-def test_an_annex_keeps_no_number_of_its_own(typed: str, kept: str):
-    assert strip_annex_number(typed) == kept
+def test_an_annex_keeps_no_number_of_its_own(typed: str, expected: str):
+    assert strip_annex_number(typed) == expected
 
 
 @pytest.mark.parametrize(
-    ("typed", "kept"),
+    ("typed", "expected"),
     [
         ("SE/IPS Skellefteå", "SE-IPS Skellefteå"),
         ("IPS: unga & vuxna / 2.0", "IPS-unga & vuxna-2.0"),
@@ -111,6 +111,8 @@ def test_an_annex_keeps_no_number_of_its_own(typed: str, kept: str):
         ("/", ""),
     ],
 )
-def test_words_of_people_are_whole_in_the_name_of_a_file(typed: str, kept: str):
-    assert clean_filename_part(typed) == kept
-    assert clean_filename(f"Ansökan {kept}.docx") == f"Ansökan {kept}.docx".replace(" .", ".")
+def test_words_of_people_are_whole_in_the_name_of_a_file(typed: str, expected: str):
+    assert clean_filename_part(typed) == expected
+    assert clean_filename(f"Ansökan {expected}.docx") == f"Ansökan {expected}.docx".replace(
+        " .", "."
+    )

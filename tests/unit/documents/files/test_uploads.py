@@ -103,7 +103,7 @@ def test_entities_in_the_list_of_parts_are_not_expanded():
     assert refused.value.code == "documents.unreadable"
 
 
-def _answer(name: str, content: bytes) -> str:
+def _get_media_type_or_error(name: str, content: bytes) -> str:
     try:
         return validate_upload(name, content)
     except DomainError as refusal:
@@ -114,7 +114,7 @@ def _answer(name: str, content: bytes) -> str:
 @example(b"PK\x03\x04", "docx")
 @example(b"PK\x03\x04" + bytes(100), "odt")
 def test_any_bytes_under_any_name_are_kept_or_refused_in_words(content: bytes, extension: str):
-    answer = _answer(f"fil.{extension}", content)
+    answer = _get_media_type_or_error(f"fil.{extension}", content)
 
     kind = domain.KINDS_BY_EXTENSION.get(extension)
     assert answer.endswith(".") or (kind is not None and answer == kind.media_type)
@@ -127,7 +127,7 @@ def test_a_damaged_word_file_never_breaks_the_check(junk: bytes, place: int):
     whole = files.word()
     damaged = whole[:place] + junk + whole[place + len(junk) :]
 
-    answer = _answer("fil.docx", damaged)
+    answer = _get_media_type_or_error("fil.docx", damaged)
 
     assert answer == domain.DOCX or answer.endswith(".")
 

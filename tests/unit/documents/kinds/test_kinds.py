@@ -35,7 +35,9 @@ def sample(kind: DocumentKind) -> dict[str, Any]:
     return data
 
 
-def unknown(entries: Mapping[str, Entry], data: Mapping[str, Any], path: str = "") -> Iterator[str]:
+def iter_unknown_names(
+    entries: Mapping[str, Entry], data: Mapping[str, Any], path: str = ""
+) -> Iterator[str]:
     """Names in the data that the vocabulary does not have."""
     for name, value in data.items():
         entry = entries.get(name)
@@ -45,12 +47,12 @@ def unknown(entries: Mapping[str, Entry], data: Mapping[str, Any], path: str = "
         elif isinstance(entry, (Group, Rows)):
             for item in value if isinstance(entry, Rows) else [value]:
                 inner = item if isinstance(item, dict) else {"text": item}
-                yield from unknown(entry.entries, inner, f"{path}{name}.")
+                yield from iter_unknown_names(entry.entries, inner, f"{path}{name}.")
 
 
 @every_kind
 def test_the_example_data_hold_only_fields_of_the_vocabulary(kind: DocumentKind) -> None:
-    assert list(unknown(kind.vocabulary.entries, sample(kind))) == []
+    assert list(iter_unknown_names(kind.vocabulary.entries, sample(kind))) == []
 
 
 @every_kind
@@ -79,7 +81,7 @@ def test_k7_the_minutes_print_both_dates_of_attestation() -> None:
     assert "justeras_senast" in PROTOKOLL.required
 
 
-def test_the_shape_of_a_vocabulary_tells_lists_and_what_may_be_empty() -> None:
+def test_vocabulary_shape_marks_lists_and_optional_fields() -> None:
     shape = PROTOKOLL.vocabulary.shape
     assert {"paragrafer", "paragrafer.beslut", "paragrafer.omrostningar.roster"} <= shape.lists
     assert {"dnr", "paragrafer.beslut"} <= shape.optional

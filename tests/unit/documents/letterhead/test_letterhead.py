@@ -34,73 +34,75 @@ LETTERHEADS = {
     "first page only": made.FIRST_PAGE.read_bytes,
     "dotx": lambda: made.as_dotx(made.FIRST_PAGE.read_bytes()),
     "table": made.WITH_TABLE.read_bytes,
-    "floating": made.floating,
-    "even and odd": made.even_and_odd,
+    "floating": made.build_floating_letterhead,
+    "even and odd": made.build_even_odd_letterhead,
     "no header": made.without_header,
     "logotype on the page": lambda: made.without_header(logotype=True),
-    "fetching": made.fetching,
+    "fetching": made.build_letterhead_with_external_links,
 }
 
 
-def delivered(kind) -> bytes:
+def read_default_template(kind) -> bytes:
     return (TEMPLATES / kind.template).read_bytes()
 
 
-def dressed(letterhead=None, kind=PROTOKOLL, own=None) -> bytes:
-    kept = clean_letterhead(letterhead)[0] if letterhead else None
-    worn = Branding(NAME, clean_logotype(made.LOGOTYPE.read_bytes()), kept)
-    return branding.apply_branding(own or delivered(kind), delivered(kind), worn)
+def brand_template(letterhead=None, kind=PROTOKOLL, custom_template=None) -> bytes:
+    cleaned_letterhead = clean_letterhead(letterhead)[0] if letterhead else None
+    office_branding = Branding(NAME, clean_logotype(made.LOGOTYPE.read_bytes()), cleaned_letterhead)
+    return branding.apply_branding(
+        custom_template or read_default_template(kind), read_default_template(kind), office_branding
+    )
 
 
-def filled(template: bytes, kind=PROTOKOLL) -> bytes:
+def fill_with_sample(template: bytes, kind=PROTOKOLL) -> bytes:
     data = json.loads((TEMPLATES / kind.sample).read_text())
     properties = Properties("Prov", "", "", "", datetime(2020, 1, 1, tzinfo=UTC))
     return render(template, data, properties=properties, vocabulary=kind.vocabulary).content
 
 
-def story(content: bytes, side: str, page: str = "first"):
+def get_header_or_footer(content: bytes, side: str, page: str = "first"):
     return next(iter_sections(docx.Document(BytesIO(content))))[1][side, page].element
 
 
-def everything(content: bytes) -> str:
+def read_all_parts(content: bytes) -> str:
     with zipfile.ZipFile(BytesIO(content)) as file:
         return "".join(file.read(name).decode(errors="replace") for name in file.namelist())
 
 
 def has_one_logotype(content: bytes) -> bool:
-    [picture] = find(story(content, "header"), ".//w:drawing/*[.//a:blip]")
+    [picture] = find(get_header_or_footer(content, "header"), ".//w:drawing/*[.//a:blip]")
     return find_text(picture, "wp:docPr/@descr") == NAME and int(find_text(picture, "*/@cx")) <= Cm(
         6
     )
 
 
-def faults(template: bytes, kind) -> list[str]:
+def list_template_errors(template: bytes, kind) -> list[str]:
     needs = {"required": kind.required, "styles": kind.styles, "signed_footer": kind.signed_footer}
     return validate_template(template, kind.vocabulary, **needs)
 
 
 @pytest.mark.parametrize("kind", KINDS.values(), ids=list(KINDS))
 def test_every_document_has_the_logotype_on_its_first_page_only(kind):
-    template = dressed(kind=kind)
+    template = brand_template(kind=kind)
 
     assert has_one_logotype(template)
-    assert not find(story(template, "header", "default"), ".//w:drawing")
-    assert faults(template, kind) == []
-    assert faults(clean_template(delivered(kind)), kind) == []
+    assert not find(get_header_or_footer(template, "header", "default"), ".//w:drawing")
+    assert list_template_errors(template, kind) == []
+    assert list_template_errors(clean_template(read_default_template(kind)), kind) == []
 
 
 @pytest.mark.parametrize("letterhead", LETTERHEADS.values(), ids=list(LETTERHEADS))
 def test_page_numbers_and_marks_of_attestation_stay_with_any_letterhead(letterhead, tmp_path):
-    template = dressed(letterhead())
+    template = brand_template(letterhead())
 
-    assert faults(template, PROTOKOLL) == []
-    assert has_one_logotype(filled(template))
-    (tmp_path / "p.docx").write_bytes(filled(template))
+    assert list_template_errors(template, PROTOKOLL) == []
+    assert has_one_logotype(fill_with_sample(template))
+    (tmp_path / "p.docx").write_bytes(fill_with_sample(template))
     assert OpenXmlValidator().validate(tmp_path / "p.docx").errors == []
 
 
 def test_fonts_colours_margins_header_and_footer_are_taken_over_but_the_paper_stays_a4():
-    content = filled(dressed(made.FIRST_PAGE.read_bytes(), KALLELSE), KALLELSE)
+    content = fill_with_sample(brand_template(made.FIRST_PAGE.read_bytes(), KALLELSE), KALLELSE)
 
     document = docx.Document(BytesIO(content))
     normal, page = document.styles["Normal"].font, document.sections[0]
@@ -109,32 +111,32 @@ def test_fonts_colours_margins_header_and_footer_are_taken_over_but_the_paper_st
     assert (page.left_margin.twips, page.page_width.twips) == (1800, 11906)
     assert sum(column.width.twips for column in document.tables[0].columns) <= 11906 - 3600
     assert (
-        plain_text(story(content, "footer"))
+        plain_text(get_header_or_footer(content, "footer"))
         .strip()
         .startswith("Samordningsförbundet Björkådalen ·")
     )
-    assert "Björkådalen" in plain_text(story(content, "header", "default"))
-    assert "Storgatan" not in plain_text(story(content, "footer", "default"))
-    assert "Skriv här" not in everything(content)
+    assert "Björkådalen" in plain_text(get_header_or_footer(content, "header", "default"))
+    assert "Storgatan" not in plain_text(get_header_or_footer(content, "footer", "default"))
+    assert "Skriv här" not in read_all_parts(content)
 
 
 def test_the_theme_and_the_sample_text_say_how_the_office_writes():
-    themed = docx.Document(BytesIO(dressed(made.floating()))).styles
-    plain = docx.Document(BytesIO(dressed(made.without_header()))).styles
+    themed = docx.Document(BytesIO(brand_template(made.build_floating_letterhead()))).styles
+    plain = docx.Document(BytesIO(brand_template(made.without_header()))).styles
 
     assert themed["Normal"].font.name == plain["Normal"].font.name == "Times New Roman"
     assert str(themed["Heading 2"].font.color.rgb) == "A02060"
 
 
 def test_minutes_are_not_headed_as_what_the_letterhead_was_made_for():
-    content = filled(dressed(made.WITH_TABLE.read_bytes()))
+    content = fill_with_sample(brand_template(made.WITH_TABLE.read_bytes()))
 
-    assert "TJÄNSTESKRIVELSE" not in everything(content)
-    assert "Telefon\n0910-12 34 50" in plain_text(story(content, "footer"))
+    assert "TJÄNSTESKRIVELSE" not in read_all_parts(content)
+    assert "Telefon\n0910-12 34 50" in plain_text(get_header_or_footer(content, "footer"))
 
 
 @pytest.mark.parametrize(
-    ("line", "left"),
+    ("line", "remaining_text"),
     [
         ("Förbundet\tSAMMANTRÄDESPROTOKOLL\t1 (3)", "Förbundet"),
         ("Dnr: SF 2024/12\t2024-03-01", ""),
@@ -144,77 +146,96 @@ def test_minutes_are_not_headed_as_what_the_letterhead_was_made_for():
         ("Vi fattar beslut tillsammans", "Vi fattar beslut tillsammans"),
     ],
 )
-def test_only_what_belongs_to_one_document_is_left_out(line, left):
+def test_only_what_belongs_to_one_document_is_left_out(line, remaining_text):
     document = docx.Document()
     document.sections[0].header.paragraphs[0].text = line
 
-    kept, _found = clean_letterhead(made.saved(document))
+    cleaned, _found = clean_letterhead(made.to_docx_bytes(document))
 
-    assert plain_text(story(kept, "header")) == left
+    assert plain_text(get_header_or_footer(cleaned, "header")) == remaining_text
 
 
 def test_even_pages_keep_their_header_and_no_page_gets_two_numbers():
-    content = dressed(made.even_and_odd())
+    content = brand_template(made.build_even_odd_letterhead())
 
-    assert "Jämna sidor" in plain_text(story(content, "header", "even"))
-    assert plain_text(story(content, "footer", "default")).strip().endswith("900 00 Björkå")
+    assert "Jämna sidor" in plain_text(get_header_or_footer(content, "header", "even"))
+    assert (
+        plain_text(get_header_or_footer(content, "footer", "default"))
+        .strip()
+        .endswith("900 00 Björkå")
+    )
 
 
 def test_klubbas_lines_begin_below_a_logotype_that_floats():
-    header = story(dressed(made.floating()), "header")
+    header = get_header_or_footer(brand_template(made.build_floating_letterhead()), "header")
 
     left_free = int(find_text(header, "w:p[2]/w:pPr/w:spacing/@w:line"))
     assert 720 + 230 + left_free > Cm(3.2).twips
 
 
-def test_the_text_of_a_box_stands_where_its_shape_does():
-    [box] = find(story(dressed(made.floating()), "header"), ".//v:rect")
+def test_text_box_keeps_the_position_of_its_shape():
+    [box] = find(
+        get_header_or_footer(brand_template(made.build_floating_letterhead()), "header"),
+        ".//v:rect",
+    )
 
     assert plain_text(box) == "Tillsammans för arbete och hälsa"
     assert "margin-left:85.0pt;margin-top:39.6pt;width:198.4pt" in box.get("style")
 
 
 def test_nothing_in_a_letterhead_fetches_anything():
-    content = dressed(made.fetching())
+    content = brand_template(made.build_letterhead_with_external_links())
 
-    assert not re.search(r"INCL|FILENAME|G:/|bilder\.example|External", everything(content))
-    assert "Vår webbplats Storgatan" in plain_text(story(content, "header"))
+    assert not re.search(r"INCL|FILENAME|G:/|bilder\.example|External", read_all_parts(content))
+    assert "Vår webbplats Storgatan" in plain_text(get_header_or_footer(content, "header"))
 
 
 def test_the_same_look_gives_the_same_bytes():
-    first = filled(dressed(made.floating()))
+    first = fill_with_sample(brand_template(made.build_floating_letterhead()))
     branding.apply_branding.cache_clear()
 
-    assert filled(dressed(made.floating())) == first
+    assert fill_with_sample(brand_template(made.build_floating_letterhead())) == first
 
 
 def test_what_the_office_changed_in_a_template_goes_before_the_letterhead():
-    own = docx.Document(BytesIO(delivered(PROTOKOLL)))
-    own.styles["Normal"].font.name, own.sections[0].left_margin = "Verdana", Cm(2)
-    own.sections[0].header.paragraphs[0].add_run().add_picture(str(made.LOGOTYPE), width=Cm(3))
+    custom_template = docx.Document(BytesIO(read_default_template(PROTOKOLL)))
+    custom_template.styles["Normal"].font.name, custom_template.sections[0].left_margin = (
+        "Verdana",
+        Cm(2),
+    )
+    custom_template.sections[0].header.paragraphs[0].add_run().add_picture(
+        str(made.LOGOTYPE), width=Cm(3)
+    )
 
-    content = dressed(made.FIRST_PAGE.read_bytes(), own=made.saved(own))
+    content = brand_template(
+        made.FIRST_PAGE.read_bytes(), custom_template=made.to_docx_bytes(custom_template)
+    )
 
     document = docx.Document(BytesIO(content))
     assert document.styles["Normal"].font.name == "Verdana"
     assert document.styles["Heading 1"].font.color.rgb == RGBColor(*TEAL)
     assert document.sections[0].left_margin.twips == Cm(2).twips
-    assert len(find(story(content, "header"), ".//w:drawing")) == 1
+    assert len(find(get_header_or_footer(content, "header"), ".//w:drawing")) == 1
 
 
-def test_what_floats_keeps_its_edge_on_a_paper_that_is_turned():
-    content = dressed(made.floating(), own=made.in_landscape(delivered(PROTOKOLL)))
+def test_floating_picture_keeps_its_edge_distance_in_landscape():
+    content = brand_template(
+        made.build_floating_letterhead(),
+        custom_template=made.in_landscape(read_default_template(PROTOKOLL)),
+    )
 
-    left = find_text(story(content, "header"), ".//wp:anchor[.//a:blip]/wp:positionH/wp:posOffset")
-    assert round(int(left) / Cm(1), 1) == 29.7 - 8
+    left_offset = find_text(
+        get_header_or_footer(content, "header"), ".//wp:anchor[.//a:blip]/wp:positionH/wp:posOffset"
+    )
+    assert round(int(left_offset) / Cm(1), 1) == 29.7 - 8
 
 
 @pytest.mark.parametrize("name", ["logga_genomskinlig.png", "Logga tryck CMYK.jpg"])
 def test_a_logotype_keeps_its_colours(name):
     picture = Image.open(BytesIO(clean_logotype((made.LOGOTYPE.parent / name).read_bytes())))
 
-    seen = picture.getpixel((picture.width * 3 // 4, picture.height // 3))
-    assert seen == pytest.approx((*TEAL, 255), abs=8)
+    pixel = picture.getpixel((picture.width * 3 // 4, picture.height // 3))
+    assert pixel == pytest.approx((*TEAL, 255), abs=8)
 
 
 def _white() -> bytes:
@@ -225,15 +246,19 @@ def _white() -> bytes:
 def _with_macros() -> bytes:
     plain = b"openxmlformats-officedocument.wordprocessingml.document.main"
     macros = b"ms-word.document.macroEnabled.main"
-    return made.replaced(delivered(PROTOKOLL), "[Content_Types].xml", plain, macros)
+    return made.replace_in_part(
+        read_default_template(PROTOKOLL), "[Content_Types].xml", plain, macros
+    )
 
 
 def _narrow() -> bytes:
-    return made.replaced(delivered(PROTOKOLL), "word/document.xml", b'left="1418"', b'left="6000"')
+    return made.replace_in_part(
+        read_default_template(PROTOKOLL), "word/document.xml", b'left="1418"', b'left="6000"'
+    )
 
 
 @pytest.mark.parametrize(
-    ("take", "file", "said"),
+    ("clean", "file", "expected_error"),
     [
         (clean_logotype, (made.LOGOTYPE.parent / "logotyp.svg").read_bytes, "en SVG-fil"),
         (clean_logotype, lambda: made.LOGOTYPE.read_bytes()[:900], "går inte att läsa"),
@@ -243,15 +268,19 @@ def _narrow() -> bytes:
         (clean_letterhead, _with_macros, "makron"),
         (clean_letterhead, _narrow, "mindre än 10 cm"),
         (clean_template, _with_macros, "makron"),
-        (clean_template, made.fetching, "länkad till.*INCLUDETEXT.*FILENAME"),
+        (
+            clean_template,
+            made.build_letterhead_with_external_links,
+            "länkad till.*INCLUDETEXT.*FILENAME",
+        ),
     ],
 )
-def test_what_cannot_be_used_is_refused_with_its_cause(take, file, said):
-    with pytest.raises(UnusableFileError, match=said):
-        take(file())
+def test_what_cannot_be_used_is_refused_with_its_cause(clean, file, expected_error):
+    with pytest.raises(UnusableFileError, match=expected_error):
+        clean(file())
 
 
 def test_each_header_is_written_before_its_footer():
-    content = filled(dressed(made.even_and_odd()))
+    content = fill_with_sample(brand_template(made.build_even_odd_letterhead()))
 
     assert put_headers_first(content) is content

@@ -21,7 +21,7 @@ def saved(pdf: pikepdf.Pdf) -> bytes:
     return stream.getvalue()
 
 
-def form(*, undrawn: bool = False) -> bytes:
+def make_form_pdf(*, undrawn: bool = False) -> bytes:
     """A form filled in by hand; a program may leave the drawing of it to the reader's."""
     stream = BytesIO()
     canvas = Canvas(stream)
@@ -83,17 +83,17 @@ def layer(name: str, text: str) -> bytes:
     return b"/OC /%s BDC %s EMC " % (name.encode(), words(text))
 
 
-def text(content: bytes) -> str:
+def extract_text(content: bytes) -> str:
     return "".join(pypdf.PdfReader(BytesIO(content)).pages[0].extract_text().split())
 
 
 @pytest.mark.parametrize("undrawn", [False, True])
 def test_what_is_filled_in_is_part_of_the_page(undrawn):
-    made = flatten_pdf(form(undrawn=undrawn))
+    flattened = flatten_pdf(make_form_pdf(undrawn=undrawn))
 
-    assert text(made) == "AnsökanÅsaÖbergTvå"
-    with pikepdf.open(BytesIO(made)) as pdf:
-        assert [one.Subtype for one in pdf.pages[0].Annots] == [Name.Link]
+    assert extract_text(flattened) == "AnsökanÅsaÖbergTvå"
+    with pikepdf.open(BytesIO(flattened)) as pdf:
+        assert [annotation.Subtype for annotation in pdf.pages[0].Annots] == [Name.Link]
 
 
 def test_fields_of_the_same_name_below_others_keep_their_own_values():
@@ -118,44 +118,54 @@ def test_fields_of_the_same_name_below_others_keep_their_own_values():
 
 def test_what_an_unseen_layer_draws_is_gone():
     drawing = layer("Namn", "Hemligt") + layer("Karta", "Gata") + words("Fritt") + b" /Bild Do"
-    made = flatten_pdf(layered(drawing + b" /Figur Do " + layer("Namn", "Slut")))
+    flattened = flatten_pdf(layered(drawing + b" /Figur Do " + layer("Namn", "Slut")))
 
-    assert text(made) == "GataFrittFigur"
-    with pikepdf.open(BytesIO(made)) as pdf:
+    assert extract_text(flattened) == "GataFrittFigur"
+    with pikepdf.open(BytesIO(flattened)) as pdf:
         assert "/OCProperties" not in pdf.Root
-        drawn = [one.read_bytes() for one in pdf.objects if isinstance(one, pikepdf.Stream)]
-    assert not [one for one in drawn if b"Hemligt" in one or b"Inuti" in one or b"Bild)" in one]
+        drawn = [
+            pdf_object.read_bytes()
+            for pdf_object in pdf.objects
+            if isinstance(pdf_object, pikepdf.Stream)
+        ]
+    assert not [
+        stream
+        for stream in drawn
+        if b"Hemligt" in stream or b"Inuti" in stream or b"Bild)" in stream
+    ]
 
 
 def test_colours_and_places_set_in_an_unseen_layer_hold_after_it():
     drawing = b"/OC /Namn BDC 1 0 0 rg 0 0 50 50 re f BT /F1 9 Tf 60 300 Td (X) Tj EMC (Kvar) Tj ET"
     with pikepdf.open(BytesIO(flatten_pdf(layered(drawing)))) as pdf:
-        kept = [str(operator) for _, operator in pikepdf.parse_content_stream(pdf.pages[0])]
+        operators = [str(operator) for _, operator in pikepdf.parse_content_stream(pdf.pages[0])]
 
-    assert " ".join(kept) == "BDC rg re n BT Tf Td EMC Tj ET"
+    assert " ".join(operators) == "BDC rg re n BT Tf Td EMC Tj ET"
 
 
 @pytest.mark.parametrize(
-    ("rule", "seen"), [("Ingen", False), ("Utan", True), ("Namn", False), ("Karta", True)]
+    ("rule", "is_visible"), [("Ingen", False), ("Utan", True), ("Namn", False), ("Karta", True)]
 )
-def test_rules_about_several_layers_are_followed(rule, seen):
-    made = flatten_pdf(layered(layer(rule, "Text") + words("Slut")))
+def test_rules_about_several_layers_are_followed(rule, is_visible):
+    flattened = flatten_pdf(layered(layer(rule, "Text") + words("Slut")))
 
-    assert text(made) == ("TextSlut" if seen else "Slut")
+    assert extract_text(flattened) == ("TextSlut" if is_visible else "Slut")
 
 
 def test_layers_are_off_also_when_the_file_only_names_those_that_are_on():
-    made = flatten_pdf(layered(layer("Namn", "Text") + words("Slut"), **{"/BaseState": Name.OFF}))
+    flattened = flatten_pdf(
+        layered(layer("Namn", "Text") + words("Slut"), **{"/BaseState": Name.OFF})
+    )
 
-    assert text(made) == "Slut"
+    assert extract_text(flattened) == "Slut"
 
 
 def test_a_file_that_shows_all_by_itself_comes_back_as_it_is():
-    given = layered(words("Allt"), **{"/BaseState": Name.ON})
+    original = layered(words("Allt"), **{"/BaseState": Name.ON})
 
-    assert flatten_pdf(given) is given
+    assert flatten_pdf(original) is original
 
 
-def test_a_broken_file_is_told():
+def test_damaged_pdf_raises():
     with pytest.raises(PdfDamaged):
         flatten_pdf(b"%PDF-1.7\n" + b"x" * 99)

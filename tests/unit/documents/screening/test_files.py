@@ -23,7 +23,7 @@ pytestmark = pytest.mark.slow  # the libraries that read files load slowly
 NUMBER = (SensitiveKind.PERSONAL_NUMBER, "", "811228-…")
 
 
-def word(change) -> bytes:
+def make_docx(change) -> bytes:
     document = docx.Document()
     change(document)
     stream = BytesIO()
@@ -31,41 +31,43 @@ def word(change) -> bytes:
     return stream.getvalue()
 
 
-def commented(document) -> None:
+def add_comment(document) -> None:
     document.add_comment(document.add_paragraph("Text").runs, "Ring Anna", "Åsa")
 
 
-def changed(document) -> None:
-    space = 'xmlns:w="http://schemas.openxmlformats.org/wordprocessingml/2006/main"'
-    taken = f'<w:del {space} w:id="1" w:author="Å"><w:r><w:delText>Anna</w:delText></w:r></w:del>'
-    document.add_paragraph("Text")._p.append(parse_xml(taken))
+def add_tracked_deletion(document) -> None:
+    namespace = 'xmlns:w="http://schemas.openxmlformats.org/wordprocessingml/2006/main"'
+    deletion = (
+        f'<w:del {namespace} w:id="1" w:author="Å"><w:r><w:delText>Anna</w:delText></w:r></w:del>'
+    )
+    document.add_paragraph("Text")._p.append(parse_xml(deletion))
 
 
-def hidden(document) -> None:
+def add_hidden_text(document) -> None:
     document.add_paragraph().add_run("Anna").font.hidden = True
 
 
-def parted(document) -> None:
+def add_split_personnummer(document) -> None:
     paragraph = document.add_paragraph("Anna 8112")
     paragraph.add_run("28-98").bold = True
     paragraph.add_run("74")
 
 
 @pytest.mark.parametrize(
-    ("change", "found"),
+    ("change", "expected_finding"),
     [
-        (commented, (SensitiveKind.COMMENT, "", "1 st.")),
-        (changed, (SensitiveKind.TRACKED, "", "")),
-        (hidden, (SensitiveKind.HIDDEN, "", "text")),
-        (parted, NUMBER),
+        (add_comment, (SensitiveKind.COMMENT, "", "1 st.")),
+        (add_tracked_deletion, (SensitiveKind.TRACKED, "", "")),
+        (add_hidden_text, (SensitiveKind.HIDDEN, "", "text")),
+        (add_split_personnummer, NUMBER),
     ],
 )
-def test_word(change, found):
-    assert scan_file(word(change), DOCX) == [found]
-    assert scan_file(word(lambda document: document.add_paragraph("Text")), DOCX) == []
+def test_word_scan_finds_comments_changes_hidden_text_and_personnummer(change, expected_finding):
+    assert scan_file(make_docx(change), DOCX) == [expected_finding]
+    assert scan_file(make_docx(lambda document: document.add_paragraph("Text")), DOCX) == []
 
 
-def test_excel():
+def test_excel_scan_finds_personnummer_comments_and_hidden_parts():
     book = openpyxl.Workbook()
     book.active["A1"] = "Anna 811228-9874"
     book.active["A2"] = 198112289874
@@ -84,13 +86,13 @@ def test_excel():
     }
 
 
-def test_powerpoint():
-    shown = scan_file(presentation("Anna 811228-9874", notes="Säg inte detta"), PPTX)
+def test_powerpoint_scan_finds_personnummer_and_speaker_notes():
+    findings = scan_file(presentation("Anna 811228-9874", notes="Säg inte detta"), PPTX)
 
-    assert set(shown) == {NUMBER, (SensitiveKind.HIDDEN, "", "anteckningar till en bild")}
+    assert set(findings) == {NUMBER, (SensitiveKind.HIDDEN, "", "anteckningar till en bild")}
 
 
-def test_pdf():
+def test_pdf_scan_finds_hidden_layers_comments_and_personnummer():
     pdf = pikepdf.open(BytesIO(layered(layer("Namn", "Anna") + words("811228-9874"))))
     note = Dictionary(Type=Name.Annot, Subtype=Name.Text, Contents="Ring", Rect=[0, 0, 9, 9])
     pdf.pages[0].Annots = pikepdf.Array([note])
@@ -107,7 +109,7 @@ def test_text_in_every_encoding_that_is_taken_as_an_annex(encoding):
     assert scan_file("Åsa;811228-9874\n".encode(encoding), CSV) == [NUMBER]
 
 
-def test_what_cannot_be_read():
+def test_damaged_pdf_is_flagged_unread_but_an_image_is_not():
     assert scan_file(b"%PDF-1.7 trasig", PDF) == [(SensitiveKind.UNREAD, "", "")]
     assert scan_file(b"", "image/png") == []
 
@@ -120,7 +122,7 @@ def test_pages_past_the_limit_are_pointed_out_as_unread():
     assert scan_file(saved(pdf), PDF) == [(SensitiveKind.UNREAD, "från sidan 501", "")]
 
 
-def packed(name: str, content: bytes) -> bytes:
+def make_zip(name: str, content: bytes) -> bytes:
     stream = BytesIO()
     with zipfile.ZipFile(stream, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
         archive.writestr(name, content)
@@ -128,14 +130,14 @@ def packed(name: str, content: bytes) -> bytes:
 
 
 def test_a_part_past_the_limit_is_pointed_out_as_unread():
-    large = packed("word/document.xml", bytes(50 * 1024 * 1024 + 1))
+    large = make_zip("word/document.xml", bytes(50 * 1024 * 1024 + 1))
 
     assert scan_file(large, DOCX) == [(SensitiveKind.UNREAD, "", "")]
 
 
 def test_a_hidden_slide_is_pointed_out_and_notes_with_only_their_number_are_not():
-    slide = packed("ppt/slides/slide1.xml", b'<sld show="0"/>')
-    notes = packed("ppt/notesSlides/notesSlide1.xml", b"<notes><t>1</t></notes>")
+    slide = make_zip("ppt/slides/slide1.xml", b'<sld show="0"/>')
+    notes = make_zip("ppt/notesSlides/notesSlide1.xml", b"<notes><t>1</t></notes>")
 
     assert scan_file(slide, PPTX) == [(SensitiveKind.HIDDEN, "", "en bild som inte visas")]
     assert scan_file(notes, PPTX) == []

@@ -127,17 +127,17 @@ def filled(
     template: bytes, context: Mapping[str, Value], vocabulary: Vocabulary | None = None
 ) -> Rendered:
     """Fill a template; without a vocabulary every list repeats and no field is optional."""
-    vocabulary = vocabulary or Vocabulary(_lists_in(context))
+    vocabulary = vocabulary or Vocabulary(_infer_entries(context))
     return render(template, context, properties=PROPERTIES, vocabulary=vocabulary)
 
 
-def _lists_in(*found: Mapping[str, Value]) -> dict[str, Entry]:
+def _infer_entries(*contexts: Mapping[str, Value]) -> dict[str, Entry]:
     entries: dict[str, Entry] = {}
-    for key in {key for one in found for key in one}:
-        values = [one[key] for one in found if key in one]
-        lists = [one for one in values if isinstance(one, list | tuple)]
-        items = (item for one in (values, *lists) for item in one if isinstance(item, Mapping))
-        inner = _lists_in(*items)
+    for key in {key for context in contexts for key in context}:
+        values = [context[key] for context in contexts if key in context]
+        lists = [candidate for candidate in values if isinstance(candidate, list | tuple)]
+        items = (item for group in (values, *lists) for item in group if isinstance(item, Mapping))
+        inner = _infer_entries(*items)
         entries[key] = Rows("", inner, Empty.GAP) if lists else Group("", inner)
     return entries
 
@@ -160,4 +160,4 @@ def _text(paragraph: etree._Element) -> str:
 
 def xpath(content: bytes, path: str, name: str = "word/document.xml") -> list[str]:
     """Evaluate an XPath with the prefix w in a part."""
-    return [str(found) for found in part(content, name).xpath(path, namespaces={"w": WORD})]
+    return [str(match) for match in part(content, name).xpath(path, namespaces={"w": WORD})]

@@ -35,7 +35,7 @@ WORDS = Vocabulary(
 )
 
 
-def faults(*body: str, **more: object) -> list[str]:
+def list_template_errors(*body: str, **more: object) -> list[str]:
     return validate_template(word(*body, header=PAGES), WORDS, **more)  # type: ignore[arg-type]
 
 
@@ -72,8 +72,8 @@ def faults(*body: str, **more: object) -> list[str]:
         ("{{/gaster}}", "brödtexten: slutmärket {{/gaster}} saknar start"),
     ],
 )
-def test_a_fault_in_the_text_is_told_with_its_place(text: str, expected: str) -> None:
-    assert faults(p(text)) == [expected]
+def test_template_error_gives_its_location(text: str, expected: str) -> None:
+    assert list_template_errors(p(text)) == [expected]
 
 
 COMMENTED = (
@@ -87,35 +87,35 @@ CHANGED = (
 )
 
 
-def test_comments_and_tracked_changes_are_told_and_follow_into_no_document() -> None:
-    assert faults(COMMENTED, p("Hej")) == [
+def test_comments_and_tracked_changes_are_reported_and_not_rendered() -> None:
+    assert list_template_errors(COMMENTED, p("Hej")) == [
         "brödtexten, stycke 1: kommentar vid ”{{dnr}}” – ta bort den"
     ]
-    assert faults(p("Hej"), CHANGED) == [
+    assert list_template_errors(p("Hej"), CHANGED) == [
         "brödtexten, stycke 2: spårad ändring i ”{{dnr}} av Helena” – godta eller avvisa den i Word"
     ]
 
-    made = filled(word(COMMENTED, CHANGED), {"dnr": "1/2"}).content
+    content = filled(word(COMMENTED, CHANGED), {"dnr": "1/2"}).content
 
-    assert texts(made) == ["1/2", "1/2 av Helena"]
-    assert not xpath(made, "//w:ins | //w:del | //w:commentReference | //w:commentRangeStart")
+    assert texts(content) == ["1/2", "1/2 av Helena"]
+    assert not xpath(content, "//w:ins | //w:del | //w:commentReference | //w:commentRangeStart")
 
 
 def test_blocks_that_are_closed_are_no_fault() -> None:
     block = [p("{{#gaster}}"), p("{{^dnr}}"), p("{{gaster.namn}}"), p("{{/dnr}}"), p("{{/gaster}}")]
-    assert faults(*block) == []
+    assert list_template_errors(*block) == []
 
 
 def test_a_block_may_not_begin_in_one_cell_and_end_in_another() -> None:
-    said = faults(table(row("{{#gaster}}", "{{/gaster}}")))
-    assert said == [
+    errors = list_template_errors(table(row("{{#gaster}}", "{{/gaster}}")))
+    assert errors == [
         "brödtexten: blocket ”gaster” har inget slutmärke {{/gaster}}",
         "brödtexten: slutmärket {{/gaster}} saknar start",
     ]
 
 
 def test_a_token_split_over_runs_is_read_whole() -> None:
-    assert faults(p("{", "{d", "nr}}")) == []
+    assert list_template_errors(p("{", "{d", "nr}}")) == []
 
 
 def test_headers_and_footers_are_named() -> None:
@@ -127,13 +127,13 @@ def test_headers_and_footers_are_named() -> None:
 
 
 def test_a_required_field_that_is_missing_is_named() -> None:
-    assert faults(p("{{personer.namn}}"), required=("dnr", "personer.namn")) == [
+    assert list_template_errors(p("{{personer.namn}}"), required=("dnr", "personer.namn")) == [
         "fältet {{dnr}} saknas i mallen men är obligatoriskt"
     ]
 
 
 def test_a_style_that_is_missing_is_named_with_the_nearest_one() -> None:
-    assert faults(p("x"), styles=("Att-satser", "Lista", "Qwerty")) == [
+    assert list_template_errors(p("x"), styles=("Att-satser", "Lista", "Qwerty")) == [
         "formatmallen ”Att-satser” saknas – närmast finns ”Att-sats”",
         "formatmallen ”Qwerty” saknas",
     ]
@@ -155,7 +155,7 @@ def test_page_numbers_are_asked_for() -> None:
 
 
 def test_the_marks_of_attestation_are_asked_for_in_every_footer() -> None:
-    assert faults(p("x"), signed_footer=True) == [
+    assert list_template_errors(p("x"), signed_footer=True) == [
         "sidfoten (avsnitt 1, vanliga sidor) saknar ”Justering (sign)”",
         "sidfoten (avsnitt 1, vanliga sidor) saknar ”Utdragsbestyrkande”",
     ]
@@ -168,16 +168,18 @@ def test_the_marks_of_attestation_are_asked_for_in_every_footer() -> None:
 def test_a_first_page_of_its_own_needs_its_own_footer() -> None:
     template = word(p("x"), header=PAGES, footer=FOOTER)
     different = _with_title_page(template)
-    said = validate_template(different, WORDS, signed_footer=True)
-    assert "sidfoten (avsnitt 1, första sidan) saknar ”Justering (sign)”" in said
-    assert len(said) == 4
+    errors = validate_template(different, WORDS, signed_footer=True)
+    assert "sidfoten (avsnitt 1, första sidan) saknar ”Justering (sign)”" in errors
+    assert len(errors) == 4
 
 
 def test_even_pages_of_their_own_need_their_own_footer() -> None:
     template = word(p("x"), header=PAGES, footer=FOOTER)
-    even = _changed(template, "word/settings.xml", b"/>", b"><w:evenAndOddHeaders/></w:settings>")
-    said = validate_template(even, WORDS, signed_footer=True)
-    assert "sidfoten (avsnitt 1, jämna sidor) saknar ”Utdragsbestyrkande”" in said
+    even = _replace_in_part(
+        template, "word/settings.xml", b"/>", b"><w:evenAndOddHeaders/></w:settings>"
+    )
+    errors = validate_template(even, WORDS, signed_footer=True)
+    assert "sidfoten (avsnitt 1, jämna sidor) saknar ”Utdragsbestyrkande”" in errors
 
 
 def test_a_later_section_has_the_footer_of_the_one_before() -> None:
@@ -185,7 +187,7 @@ def test_a_later_section_has_the_footer_of_the_one_before() -> None:
     template = word(p("x"), section, p("y"), header=PAGES, footer=FOOTER)
     first_without = validate_template(template, WORDS, signed_footer=True)
     assert len(first_without) == 4
-    assert all("avsnitt 1" in one for one in first_without)
+    assert all("avsnitt 1" in error for error in first_without)
     moved = template_with_margins_first(section)
     assert validate_template(moved, WORDS, signed_footer=True) == []
 
@@ -199,20 +201,20 @@ def template_with_margins_first(section: str) -> bytes:
     first = section.replace("<w:sectPr/>", f"<w:sectPr>{references}</w:sectPr>")
     template = word(p("x"), first, p("y"), header=PAGES, footer=FOOTER)
     tail = f"<w:sectPr>{references}</w:sectPr></w:body>"
-    return _changed(template, "word/document.xml", tail.encode(), b"<w:sectPr/></w:body>")
+    return _replace_in_part(template, "word/document.xml", tail.encode(), b"<w:sectPr/></w:body>")
 
 
-def test_a_file_that_is_no_word_document_is_told_so() -> None:
+def test_non_word_file_is_reported() -> None:
     assert validate_template(b"%PDF-1.7", WORDS) == ["filen är inget Word-dokument (.docx)"]
 
 
 def test_a_sound_template_is_filled_with_the_sample() -> None:
-    assert faults(p("{{dnr}}"), sample={"dnr": "x"}) == []
-    left = faults(p("{{dnr}}"), sample={"dnr": "{{x}}"})
-    assert left == ["klamrar står kvar i word/document.xml när mallen har fyllts"]
+    assert list_template_errors(p("{{dnr}}"), sample={"dnr": "x"}) == []
+    errors = list_template_errors(p("{{dnr}}"), sample={"dnr": "{{x}}"})
+    assert errors == ["klamrar står kvar i word/document.xml när mallen har fyllts"]
 
 
-def test_braces_that_stand_in_a_filled_document_are_found() -> None:
+def test_leftover_braces_are_found() -> None:
     assert find_leftover_braces(word(p("{{dnr}}"))) == [
         "klamrar står kvar i word/document.xml när mallen har fyllts"
     ]
@@ -220,10 +222,10 @@ def test_braces_that_stand_in_a_filled_document_are_found() -> None:
 
 def _with_title_page(template: bytes) -> bytes:
     end = b"</w:sectPr></w:body>"
-    return _changed(template, "word/document.xml", end, b"<w:titlePg/></w:sectPr></w:body>")
+    return _replace_in_part(template, "word/document.xml", end, b"<w:titlePg/></w:sectPr></w:body>")
 
 
-def _changed(template: bytes, name: str, old: bytes, new: bytes) -> bytes:
+def _replace_in_part(template: bytes, name: str, old: bytes, new: bytes) -> bytes:
     stream = BytesIO()
     with zipfile.ZipFile(BytesIO(template)) as source, zipfile.ZipFile(stream, "w") as target:
         for entry in source.namelist():

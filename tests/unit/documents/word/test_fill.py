@@ -43,12 +43,12 @@ WORDS = Vocabulary(
 )
 
 
-def test_a_field_is_replaced_wherever_it_stands() -> None:
+def test_field_is_replaced_in_body_header_and_footer() -> None:
     template = word(p("Dnr {{dnr}}, {{ rubrik }}."), header=p("{{dnr}}"), footer=p("{{tid.plats}}"))
-    made = filled(template, {"dnr": "5/17", "rubrik": "Hej", "tid": {"plats": "Norsjö"}}).content
-    assert texts(made) == ["Dnr 5/17, Hej."]
-    assert texts(made, "word/header.xml") == ["5/17"]
-    assert texts(made, "word/footer.xml") == ["Norsjö"]
+    content = filled(template, {"dnr": "5/17", "rubrik": "Hej", "tid": {"plats": "Norsjö"}}).content
+    assert texts(content) == ["Dnr 5/17, Hej."]
+    assert texts(content, "word/header.xml") == ["5/17"]
+    assert texts(content, "word/footer.xml") == ["Norsjö"]
 
 
 def test_a_token_that_word_split_over_runs_is_whole_again() -> None:
@@ -61,38 +61,40 @@ def test_a_split_token_keeps_the_look_of_its_first_run() -> None:
         f"<w:r><w:rPr>{look}</w:rPr><w:t>{text}</w:t></w:r>"
         for look, text in (("<w:b/>", "{{rub"), ("<w:i/>", "rik}} kursivt"))
     )
-    made = filled(word(f"<w:p>{runs}</w:p>"), {"rubrik": "Fet"}).content
-    assert xpath(made, "//w:r[w:rPr/w:b]/w:t/text()") == ["Fet"]
-    assert xpath(made, "//w:r[w:rPr/w:i]/w:t/text()") == [" kursivt"]
+    content = filled(word(f"<w:p>{runs}</w:p>"), {"rubrik": "Fet"}).content
+    assert xpath(content, "//w:r[w:rPr/w:b]/w:t/text()") == ["Fet"]
+    assert xpath(content, "//w:r[w:rPr/w:i]/w:t/text()") == [" kursivt"]
 
 
 def test_a_row_that_names_a_list_repeats_and_the_header_row_does_not() -> None:
     template = word(
         table(row("Namn", header=True), row("{{personer.namn}}, {{rubrik}}")), p("slut")
     )
-    made = filled(template, {"rubrik": "R", "personer": [{"namn": "Å"}, {"namn": "Ö"}]}).content
-    assert texts(made) == ["Namn", "Å, R", "Ö, R", "slut"]
-    assert len(xpath(made, "//w:tr")) == 3
+    content = filled(template, {"rubrik": "R", "personer": [{"namn": "Å"}, {"namn": "Ö"}]}).content
+    assert texts(content) == ["Namn", "Å, R", "Ö, R", "slut"]
+    assert len(xpath(content, "//w:tr")) == 3
 
 
 def test_a_row_that_names_several_lists_stays_one_row_with_several_paragraphs() -> None:
     template = word(table(row("{{personer.namn}}", "{{gaster.namn}}")))
     data = {"personer": [{"namn": "A"}, {"namn": "B"}], "gaster": [{"namn": "C"}]}
-    made = filled(template, data, WORDS).content
-    assert len(xpath(made, "//w:tr")) == 1
-    assert texts(made) == ["A", "B", "C"]
+    content = filled(template, data, WORDS).content
+    assert len(xpath(content, "//w:tr")) == 1
+    assert texts(content) == ["A", "B", "C"]
 
 
 def test_a_paragraph_that_names_a_list_repeats() -> None:
     template = word(p("– {{gaster.namn}}"))
-    made = filled(template, {"gaster": [{"namn": "A"}, {"namn": "B"}]}, WORDS).content
-    assert texts(made) == ["– A", "– B"]
+    content = filled(template, {"gaster": [{"namn": "A"}, {"namn": "B"}]}, WORDS).content
+    assert texts(content) == ["– A", "– B"]
 
 
 def test_a_list_of_plain_strings_is_read_as_texts() -> None:
     template = word(p("{{#paragrafer}}"), p("{{paragrafer.att.text}}"), p("{{/paragrafer}}"))
-    made = filled(template, {"paragrafer": [{"att": ["ett", "två"]}, {"att": [{"text": "tre"}]}]})
-    assert texts(made.content) == ["ett", "två", "tre"]
+    rendered = filled(
+        template, {"paragrafer": [{"att": ["ett", "två"]}, {"att": [{"text": "tre"}]}]}
+    )
+    assert texts(rendered.content) == ["ett", "två", "tre"]
 
 
 def test_blocks_repeat_nest_and_may_hold_tables() -> None:
@@ -132,8 +134,8 @@ def test_a_block_appears_only_when_there_is_something(
 
 def test_a_question_mark_writes_a_label_once_for_a_whole_list() -> None:
     template = word(p("{{?gaster}}"), p("Gäster"), p("{{gaster.namn}}"), p("{{/gaster}}"))
-    made = filled(template, {"gaster": [{"namn": "A"}, {"namn": "B"}]}, WORDS)
-    assert texts(made.content) == ["Gäster", "A", "B"]
+    rendered = filled(template, {"gaster": [{"namn": "A"}, {"namn": "B"}]}, WORDS)
+    assert texts(rendered.content) == ["Gäster", "A", "B"]
     assert texts(filled(template, {"gaster": []}, WORDS).content) == []
 
 
@@ -147,26 +149,26 @@ def test_a_decision_is_printed_exactly_once_whatever_the_flag_says() -> None:
 
 def test_text_of_several_lines_becomes_several_paragraphs_alone_and_breaks_among_words() -> None:
     template = word(p("{{rubrik}}", style="Lista"), p("Adress: {{rubrik}}"))
-    made = filled(template, {"rubrik": "ett\r\n\r\ntvå\x0btre"}).content
-    assert texts(made) == ["ett", "två", "tre", "Adress: ett\n\ntvå\ntre"]
-    assert xpath(made, "//w:pStyle/@w:val") == ["Lista"] * 3
+    content = filled(template, {"rubrik": "ett\r\n\r\ntvå\x0btre"}).content
+    assert texts(content) == ["ett", "två", "tre", "Adress: ett\n\ntvå\ntre"]
+    assert xpath(content, "//w:pStyle/@w:val") == ["Lista"] * 3
 
 
 def test_what_is_missing_is_a_visible_gap_and_reported() -> None:
     template = word(p("{{rubrik}} / {{tid.plats}} / {{personer.namn}}"))
-    made = filled(template, {"rubrik": None, "tid": {}, "personer": [{"namn": "A"}, {}]}, WORDS)
-    assert texts(made.content) == [
+    rendered = filled(template, {"rubrik": None, "tid": {}, "personer": [{"namn": "A"}, {}]}, WORDS)
+    assert texts(rendered.content) == [
         "— / [saknas: tid.plats] / A",
         "— / [saknas: tid.plats] / [saknas: personer.namn]",
     ]
-    assert made.gaps == ("rubrik", "tid.plats", "personer[2].namn")
+    assert rendered.gaps == ("rubrik", "tid.plats", "personer[2].namn")
 
 
 def test_an_empty_list_that_should_not_be_empty_is_one_row_of_gaps() -> None:
     template = word(table(row("Namn", header=True), row("{{personer.namn}}", "{{personer.roll}}")))
-    made = filled(template, {"personer": []}, WORDS)
-    assert texts(made.content) == ["Namn", "—", ""]
-    assert made.gaps == ("personer",)
+    rendered = filled(template, {"personer": []}, WORDS)
+    assert texts(rendered.content) == ["Namn", "—", ""]
+    assert rendered.gaps == ("personer",)
 
 
 def test_an_empty_block_of_what_should_not_be_empty_is_reported() -> None:
@@ -180,21 +182,21 @@ def test_optional_lines_and_rows_disappear_and_a_cell_keeps_one_paragraph() -> N
         table(row("Länk", "{{tid.lank}}"), row("Plats", "{{tid.plats}}")),
         table(row("Plats {{tid.plats}}", "{{tid.lank}}")),
     )
-    made = filled(template, {"tid": {"plats": "P", "lank": ""}}, WORDS)
-    assert texts(made.content) == ["Plats", "P", "Plats P", ""]
-    assert made.gaps == ()
+    rendered = filled(template, {"tid": {"plats": "P", "lank": ""}}, WORDS)
+    assert texts(rendered.content) == ["Plats", "P", "Plats P", ""]
+    assert rendered.gaps == ()
 
 
 def test_a_row_of_optional_fields_stays_when_one_of_them_has_a_value() -> None:
-    made = filled(word(table(row("{{dnr}}", "{{tid.lank}}"))), {"dnr": "5", "tid": {}}, WORDS)
-    assert texts(made.content) == ["5", ""]
+    rendered = filled(word(table(row("{{dnr}}", "{{tid.lank}}"))), {"dnr": "5", "tid": {}}, WORDS)
+    assert texts(rendered.content) == ["5", ""]
 
 
 def test_a_block_inside_a_cell_repeats_in_the_cell() -> None:
     cell = p("{{#gaster}}") + p("{{gaster.namn}}") + p("{{/gaster}}")
-    made = filled(word(table(row("{{dnr}}", cell))), {"gaster": [{"namn": "A"}] * 2}, WORDS)
-    assert texts(made.content) == ["", "A", "A"]
-    assert len(xpath(made.content, "//w:tr")) == 1
+    rendered = filled(word(table(row("{{dnr}}", cell))), {"gaster": [{"namn": "A"}] * 2}, WORDS)
+    assert texts(rendered.content) == ["", "A", "A"]
+    assert len(xpath(rendered.content, "//w:tr")) == 1
 
 
 def test_a_mapping_where_a_list_belongs_is_one_item_and_a_text_is_none() -> None:
@@ -204,28 +206,28 @@ def test_a_mapping_where_a_list_belongs_is_one_item_and_a_text_is_none() -> None
 
 
 def test_a_table_of_nothing_but_header_rows_is_left_alone() -> None:
-    made = filled(word(table(row("{{rubrik}}", header=True))), {"rubrik": "R"}, WORDS)
-    assert texts(made.content) == ["R"]
+    rendered = filled(word(table(row("{{rubrik}}", header=True))), {"rubrik": "R"}, WORDS)
+    assert texts(rendered.content) == ["R"]
 
 
 def test_a_table_without_rows_disappears_with_its_header_row() -> None:
     template = word(table(row("Namn", header=True), row("{{gaster.namn}}")), p("sist"))
-    made = filled(template, {"gaster": []}, WORDS)
-    assert texts(made.content) == ["sist"]
-    assert xpath(made.content, "//w:tbl") == []
+    rendered = filled(template, {"gaster": []}, WORDS)
+    assert texts(rendered.content) == ["sist"]
+    assert xpath(rendered.content, "//w:tbl") == []
 
 
 def test_a_table_inside_a_table_goes_away_by_itself() -> None:
     inner = table(row("{{gaster.namn}}")) + p("kvar")
-    made = filled(word(table(row("yttre", inner))), {"gaster": []}, WORDS).content
-    assert texts(made) == ["yttre", "kvar"]
-    assert len(xpath(made, "//w:tbl")) == 1
+    content = filled(word(table(row("yttre", inner))), {"gaster": []}, WORDS).content
+    assert texts(content) == ["yttre", "kvar"]
+    assert len(xpath(content, "//w:tbl")) == 1
 
 
 def test_what_is_filled_in_by_hand_keeps_its_place_and_is_no_gap() -> None:
-    made = filled(word(p("{{datum}}"), table(row("{{datum}}"))), {"datum": ""}, WORDS)
-    assert texts(made.content) == ["", ""]
-    assert made.gaps == ()
+    rendered = filled(word(p("{{datum}}"), table(row("{{datum}}"))), {"datum": ""}, WORDS)
+    assert texts(rendered.content) == ["", ""]
+    assert rendered.gaps == ()
 
 
 def test_a_paragraph_with_a_page_number_never_disappears() -> None:
@@ -236,57 +238,57 @@ def test_a_paragraph_with_a_page_number_never_disappears() -> None:
 
 def test_values_that_are_no_text_are_written_in_words_or_as_gaps() -> None:
     template = word(p("{{a}} {{b}} {{c}} {{d}}"))
-    made = filled(template, {"a": 7, "b": True, "c": 0, "d": {"x": "y"}})
-    assert texts(made.content) == ["7 Ja 0 "]
+    rendered = filled(template, {"a": 7, "b": True, "c": 0, "d": {"x": "y"}})
+    assert texts(rendered.content) == ["7 Ja 0 "]
 
 
 def test_braces_in_the_data_are_text_and_never_a_field() -> None:
-    made = filled(word(p("{{rubrik}}")), {"rubrik": "{{dnr}} {{/x}}", "dnr": "hemligt"}).content
-    assert texts(made) == ["{{dnr}} {{/x}}"]
+    content = filled(word(p("{{rubrik}}")), {"rubrik": "{{dnr}} {{/x}}", "dnr": "hemligt"}).content
+    assert texts(content) == ["{{dnr}} {{/x}}"]
 
 
 def test_text_boxes_and_content_controls_are_filled() -> None:
     box = f"<w:p><w:r><w:pict><w:txbxContent>{p('{{rubrik}}')}</w:txbxContent></w:pict></w:r></w:p>"
     control = f"<w:sdt><w:sdtContent>{p('{{gaster.namn}}')}</w:sdtContent></w:sdt>"
-    made = filled(word(box, control), {"rubrik": "R", "gaster": [{"namn": "A"}]}, WORDS).content
-    assert texts(made) == ["R", "R", "A"]
+    content = filled(word(box, control), {"rubrik": "R", "gaster": [{"namn": "A"}]}, WORDS).content
+    assert texts(content) == ["R", "R", "A"]
 
 
 def test_pictures_get_numbers_of_their_own_and_bookmarks_are_not_repeated() -> None:
     picture = '<w:p><w:r><w:drawing><wp:docPr id="1" name="x"/></w:drawing></w:r></w:p>'
     mark = '<w:p><w:bookmarkStart w:id="0" w:name="b"/><w:bookmarkEnd w:id="0"/></w:p>'
     template = word(p("{{#gaster}}"), picture, mark, p("{{/gaster}}"), picture)
-    made = filled(template, {"gaster": [{}, {}]}, WORDS).content
-    identities = [e.get("id") for e in part(made).iter("{*}docPr")]
+    content = filled(template, {"gaster": [{}, {}]}, WORDS).content
+    identities = [e.get("id") for e in part(content).iter("{*}docPr")]
     assert identities == ["1", "2", "3"]
-    assert xpath(made, "//w:bookmarkStart") == []
+    assert xpath(content, "//w:bookmarkStart") == []
 
 
 def test_the_same_data_and_template_give_the_same_bytes() -> None:
     template = word(p("{{rubrik}}"))
-    one, two = (filled(template, {"rubrik": "R"}) for _ in range(2))
-    assert one.content == two.content
-    assert one.sha256 == hashlib.sha256(one.content).hexdigest()
-    assert filled(template, {"rubrik": "S"}).sha256 != one.sha256
+    first, second = (filled(template, {"rubrik": "R"}) for _ in range(2))
+    assert first.content == second.content
+    assert first.sha256 == hashlib.sha256(first.content).hexdigest()
+    assert filled(template, {"rubrik": "S"}).sha256 != first.sha256
 
 
 def test_times_and_properties_come_from_the_data() -> None:
-    made = filled(word(p("x")), {}).content
-    with zipfile.ZipFile(BytesIO(made)) as archive:
+    content = filled(word(p("x")), {}).content
+    with zipfile.ZipFile(BytesIO(content)) as archive:
         assert {entry.date_time for entry in archive.infolist()} == {(2016, 11, 18, 8, 0, 0)}
         assert "stylesWithEffects" not in "".join(archive.namelist())
-    core = part(made, "docProps/core.xml")
-    said = {e.tag.rpartition("}")[2]: e.text for e in core}
-    assert said["title"] == "Protokoll"
-    assert said["identifier"] == "1/2"
-    assert said["language"] == "sv-SE"
-    assert said["created"] == said["modified"] == "2016-11-18T08:00:00Z"
+    core = part(content, "docProps/core.xml")
+    core_properties = {e.tag.rpartition("}")[2]: e.text for e in core}
+    assert core_properties["title"] == "Protokoll"
+    assert core_properties["identifier"] == "1/2"
+    assert core_properties["language"] == "sv-SE"
+    assert core_properties["created"] == core_properties["modified"] == "2016-11-18T08:00:00Z"
 
 
 def test_a_time_before_zip_files_existed_is_written_as_their_first_day() -> None:
     early = Properties("T", "", "", "", datetime(1974, 5, 1, tzinfo=UTC))
-    made = render(word(p("x")), {}, properties=early, vocabulary=Vocabulary()).content
-    with zipfile.ZipFile(BytesIO(made)) as archive:
+    content = render(word(p("x")), {}, properties=early, vocabulary=Vocabulary()).content
+    with zipfile.ZipFile(BytesIO(content)) as archive:
         assert archive.infolist()[0].date_time[0] == 1980
 
 
@@ -323,9 +325,9 @@ def test_what_word_leaves_behind_while_somebody_edits_is_dropped() -> None:
         '<w:p w:rsidR="00A1"><w:proofErr w:type="spellStart"/><w:r><w:t>{{rub</w:t></w:r>'
         '<w:proofErr w:type="spellEnd"/><w:r><w:lastRenderedPageBreak/><w:t>rik}}</w:t></w:r></w:p>'
     )
-    made = filled(word(paragraph), {"rubrik": "R"}).content
-    assert texts(made) == ["R"]
-    assert xpath(made, "//w:proofErr | //w:lastRenderedPageBreak | //@w:rsidR") == []
+    content = filled(word(paragraph), {"rubrik": "R"}).content
+    assert texts(content) == ["R"]
+    assert xpath(content, "//w:proofErr | //w:lastRenderedPageBreak | //@w:rsidR") == []
 
 
 def test_what_no_document_needs_is_left_out() -> None:
@@ -333,17 +335,17 @@ def test_what_no_document_needs_is_left_out() -> None:
     document = docx.Document()
     document.add_paragraph("{{rubrik}}")
     document.save(stream)
-    made = filled(stream.getvalue(), {"rubrik": "R"}).content
-    with zipfile.ZipFile(BytesIO(made)) as archive:
+    content = filled(stream.getvalue(), {"rubrik": "R"}).content
+    with zipfile.ZipFile(BytesIO(content)) as archive:
         names = " ".join(archive.namelist())
-    assert texts(made) == ["R"]
-    assert not any(one in names for one in ("WithEffects", "thumbnail", "customXml"))
+    assert texts(content) == ["R"]
+    assert not any(part_name in names for part_name in ("WithEffects", "thumbnail", "customXml"))
 
 
 def test_marks_between_paragraphs_stay_where_they_are() -> None:
     mark = '<w:bookmarkStart w:id="0" w:name="b"/>'
-    made = filled(word(p("{{rubrik}}"), mark, p("x")), {"rubrik": "R"}).content
-    assert len(xpath(made, "//w:bookmarkStart")) == 1
+    content = filled(word(p("{{rubrik}}"), mark, p("x")), {"rubrik": "R"}).content
+    assert len(xpath(content, "//w:bookmarkStart")) == 1
 
 
 def test_a_word_file_with_macros_is_refused() -> None:
@@ -357,10 +359,12 @@ TEMPLATE = word(p("{{rubrik}}"), p("i rad {{rubrik}} slut"), table(row("{{gaster
 @settings(max_examples=150, deadline=None)
 @given(st.text(st.characters(codec=None), max_size=200))
 def test_any_text_survives_the_round_trip_as_text(text: str) -> None:
-    made = texts(filled(TEMPLATE, {"rubrik": text, "gaster": [{"namn": text}]}, WORDS).content)
+    paragraphs = texts(
+        filled(TEMPLATE, {"rubrik": text, "gaster": [{"namn": text}]}, WORDS).content
+    )
     lines = [line for line in remove_unprintable(text).split("\n") if line.strip()] or ["—"]
     inline = remove_unprintable(text) if remove_unprintable(text).strip() else "—"
-    assert made == [*lines, f"i rad {inline} slut", *lines]
+    assert paragraphs == [*lines, f"i rad {inline} slut", *lines]
 
 
 def test_ten_thousand_characters_and_markup_are_text() -> None:
@@ -370,5 +374,5 @@ def test_ten_thousand_characters_and_markup_are_text() -> None:
 
 def test_properties_survive_hostile_text() -> None:
     hostile = Properties("<b>&\x00\ud800", "", "", "", PROPERTIES.created)
-    made = render(word(p("x")), {}, properties=hostile, vocabulary=Vocabulary()).content
-    assert part(made, "docProps/core.xml")[0].text == "<b>&"
+    content = render(word(p("x")), {}, properties=hostile, vocabulary=Vocabulary()).content
+    assert part(content, "docProps/core.xml")[0].text == "<b>&"

@@ -25,7 +25,7 @@ def test_a_template_saved_by_word_on_the_web_is_filled_and_becomes_a_pdf():
     template = from_the_web(word(p("Protokoll {{dnr}}"), header=PAGES))
 
     assert validate_template(template, Vocabulary({"dnr": Text("")})) == []
-    made = filled(template, {"dnr": "2017/0003"}).content
+    content = filled(template, {"dnr": "2017/0003"}).content
 
-    assert texts(made, "word/document2.xml") == ["Protokoll 2017/0003"]
-    assert archival._read_source(made).beginning
+    assert texts(content, "word/document2.xml") == ["Protokoll 2017/0003"]
+    assert archival._read_source(content).beginning

@@ -17,13 +17,13 @@ from app.documents.word import Properties, render
 TEMPLATES = ROOT / "docs_templates"
 
 
-def rendered(word):
+def render_minutes(template):
     saved = BytesIO()
-    word.save(saved)
+    template.save(saved)
     data = json.loads((TEMPLATES / PROTOKOLL.sample).read_text("utf-8"))
     properties = Properties("Protokoll", "", "", "", created=datetime(2017, 2, 24, tzinfo=UTC))
-    made = render(saved.getvalue(), data, properties=properties, vocabulary=PROTOKOLL.vocabulary)
-    return docx.Document(BytesIO(made.content))
+    minutes = render(saved.getvalue(), data, properties=properties, vocabulary=PROTOKOLL.vocabulary)
+    return docx.Document(BytesIO(minutes.content))
 
 
 @pytest.mark.parametrize("name", ["header", "Header"])  # as Word and LibreOffice write it
@@ -34,6 +34,6 @@ def test_the_lines_of_a_header_end_where_the_text_does(name, margin, edge):
     style.find("{*}name").set(docx.oxml.ns.qn("w:val"), name)
     word.sections[0].right_margin = margin
 
-    tabs = rendered(word).styles.element.xpath("//w:style[@w:styleId='Header']//w:tab/@w:pos")
+    tabs = render_minutes(word).styles.element.xpath("//w:style[@w:styleId='Header']//w:tab/@w:pos")
 
     assert int(tabs[-1]) == edge

@@ -14,7 +14,7 @@ def marked(text: str) -> list[dict]:
     return parse_prose(text, marked=True)  # type: ignore[return-value]
 
 
-def cells(block: dict) -> list[list[str]]:
+def list_cell_texts(block: dict) -> list[list[str]]:
     table = parse_table(block)
     return [
         [cell_text(cell) for cell in row] for row in (*filter(None, [table.heads]), *table.rows)
@@ -94,13 +94,13 @@ def test_words_keep_their_look_beside_them() -> None:
         "anna@x.se | 0910-123 45",
     ],
 )
-def test_what_marks_nothing_up_is_text_as_it_stands(text) -> None:
+def test_text_without_markup_is_unchanged(text) -> None:
     assert marked(text) == [{"stycke": text}]
 
 
-def test_addresses_that_are_written_out_can_be_followed() -> None:
+def test_bare_urls_and_email_addresses_become_links() -> None:
     text = "Se https://fk.se/a_b, (www.fk.se) eller info@fk.se."
-    assert [(one.text, one.link) for one in split_spans(text) if one.link] == [
+    assert [(span.text, span.link) for span in split_spans(text) if span.link] == [
         ("https://fk.se/a_b", "https://fk.se/a_b"),
         ("www.fk.se", "https://www.fk.se"),
         ("info@fk.se", "mailto:info@fk.se"),
@@ -114,7 +114,7 @@ def test_a_link_without_words_shows_its_address() -> None:
     ]
 
 
-def test_points_lie_inside_points_by_their_place_or_by_the_signs_of_word() -> None:
+def test_bullets_nest_by_indentation_or_word_bullet_character() -> None:
     for text in (
         "•\tEtt\no\tTvå\n§\tTre\no\tFyra\n•\tFem",
         "- Ett\n  - Två\n      - Tre\n  - Fyra\n- Fem",
@@ -128,7 +128,7 @@ def test_points_lie_inside_points_by_their_place_or_by_the_signs_of_word() -> No
         ]
 
 
-def test_a_list_with_one_kind_of_small_squares_lies_inside_nothing() -> None:
+def test_list_of_only_square_bullets_is_not_nested() -> None:
     assert marked("▪ a\n▪ b") == [{"punkt": "a"}, {"punkt": "b"}]
 
 
@@ -146,8 +146,8 @@ def test_cells_from_excel_are_a_table_with_its_amounts_to_the_right() -> None:
     block, after = marked(f"{BUDGET}\n\nSlut")
     table = parse_table(block)
 
-    assert cells(block)[0] == ["Belopp tkr", "Utfall 2024", "Budget 2024", "Avvikelse"]
-    assert cells(block)[3] == ["Resultat", "388", "480", ""]
+    assert list_cell_texts(block)[0] == ["Belopp tkr", "Utfall 2024", "Budget 2024", "Avvikelse"]
+    assert list_cell_texts(block)[3] == ["Resultat", "388", "480", ""]
     assert table.rows[2][0] == (Span("Resultat", bold=True),)
     assert table.amounts == {1, 2, 3}
     assert table.caption == "Tabell: Belopp tkr, Utfall 2024, Budget 2024, Avvikelse"
@@ -155,7 +155,7 @@ def test_cells_from_excel_are_a_table_with_its_amounts_to_the_right() -> None:
 
 
 def test_the_empty_corner_of_a_table_is_there_though_the_text_was_trimmed() -> None:
-    assert cells(marked("2017\t2018\nLön\t100\t200")[0])[0] == ["", "2017", "2018"]
+    assert list_cell_texts(marked("2017\t2018\nLön\t100\t200")[0])[0] == ["", "2017", "2018"]
 
 
 def test_a_table_without_heads_has_none() -> None:
@@ -169,7 +169,7 @@ def test_a_table_without_heads_has_none() -> None:
 def test_a_table_is_written_with_a_bar_between_cells_and_heads_first(text) -> None:
     [block] = marked(text)
     assert parse_table(block).heads
-    assert cells(block) == [["Namn", "Roll"], ["Anna", "ledamot"]]
+    assert list_cell_texts(block) == [["Namn", "Roll"], ["Anna", "ledamot"]]
 
 
 def test_labels_and_first_lines_that_word_moves_in_are_no_table() -> None:
@@ -184,19 +184,21 @@ def test_no_letter_is_lost_whatever_is_written(text) -> None:
     def letters(whole: str) -> list[str]:
         return [sign for sign in whole if sign in "ab"]
 
-    assert letters("".join(str(next(iter(one.values()))) for one in marked(text))) == letters(text)
+    assert letters("".join(str(next(iter(block.values()))) for block in marked(text))) == letters(
+        text
+    )
 
 
 def test_what_was_pasted_into_a_plain_field_keeps_its_tables_and_points_and_no_other_sign() -> None:
-    found = parse_prose(
+    blocks = parse_prose(
         "År\tKvinnor\tMän\n2025\t12\t14\n\n1.\tFörst *så*\no\tSedan\nA | B", pasted=True
     )
 
-    assert cells(found[0]) == [["År", "Kvinnor", "Män"], ["2025", "12", "14"]]
-    assert parse_table(found[0]).amounts == {1, 2}
-    assert found[1] == {"punkt": "Först *så*", "nummer": 1}
-    assert found[2]["punkt"] == "Sedan"
-    assert found[3] == {"stycke": "A | B"}
+    assert list_cell_texts(blocks[0]) == [["År", "Kvinnor", "Män"], ["2025", "12", "14"]]
+    assert parse_table(blocks[0]).amounts == {1, 2}
+    assert blocks[1] == {"punkt": "Först *så*", "nummer": 1}
+    assert blocks[2]["punkt"] == "Sedan"
+    assert blocks[3] == {"stycke": "A | B"}
 
 
 def test_text_for_a_list_of_lines_is_plain_where_nothing_else_is_known_of_it() -> None:
@@ -209,10 +211,12 @@ def test_text_for_a_list_of_lines_is_plain_where_nothing_else_is_known_of_it() -
 
 @given(st.text())
 def test_lines_hold_the_words_of_every_block(text) -> None:
-    def told(blocks):
-        return [next(iter(one.values())) for one in blocks]
+    def list_block_texts(blocks):
+        return [next(iter(block.values())) for block in blocks]
 
-    assert told(map(line_to_block, parse_prose_lines(text, marked=True))) == told(marked(text))
+    assert list_block_texts(
+        map(line_to_block, parse_prose_lines(text, marked=True))
+    ) == list_block_texts(marked(text))
 
 
 @pytest.mark.parametrize(

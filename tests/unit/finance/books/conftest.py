@@ -11,9 +11,9 @@ from app.kernel.core.errors import DomainError
 def refusal():
     """Return a function that gives the error message with which a file is refused."""
 
-    def told(content: bytes, read=documents.parse_books_file) -> str:
+    def get_error_message(content: bytes, read=documents.parse_books_file) -> str:
         with pytest.raises(DomainError) as caught:
             read(content)
         return " ".join(SENTENCES[caught.value.code].format_map(caught.value.details).split())
 
-    return told
+    return get_error_message

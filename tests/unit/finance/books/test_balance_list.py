@@ -39,25 +39,25 @@ def zipped(name: str, content: bytes) -> bytes:
 
 @pytest.mark.parametrize("name", ["saldolista-2024.csv", "saldolista-2024.xlsx"])
 def test_a_list_gives_the_same_year_as_the_sie_file(name):
-    found, own = (
+    parsed, sie_year = (
         parse_books_file((DATA / name).read_bytes()),
         parse_books_file((DATA / BUREAU).read_bytes()).years[0],
     )
-    own.parts = {}
+    sie_year.parts = {}
 
-    assert (found.years, found.unread) == ({0: own}, [])
-    assert (found.made_on, found.covers_to_on) == (date(2025, 2, 10), date(2024, 12, 31))
-    assert found.names["3984"] == "Driftbidrag från Piteå kommun"
+    assert (parsed.years, parsed.unread) == ({0: sie_year}, [])
+    assert (parsed.made_on, parsed.covers_to_on) == (date(2025, 2, 10), date(2024, 12, 31))
+    assert parsed.names["3984"] == "Driftbidrag från Piteå kommun"
 
 
 @pytest.mark.parametrize(
     "text",
     [
         *(
-            PLAIN.replace("-1 100,10", one)
-            for one in ("1\u00a0100,10-", "−1 100,10", "(1 100,10)", "-1100.1", "1.100,10 K")
+            PLAIN.replace("-1 100,10", amount_text)
+            for amount_text in ("1\u00a0100,10-", "−1 100,10", "(1 100,10)", "-1100.1", "1.100,10 K")
         ),
-        *(PLAIN.replace("1 400,10", one) for one in ("1 400,1000000001", "1,400.0999999")),
+        *(PLAIN.replace("1 400,10", amount_text) for amount_text in ("1 400,1000000001", "1,400.0999999")),
         PLAIN.replace("1 400,10", "1400.0999999").replace("4010", "4.010").replace("700", "7E2"),
         PLAIN.replace("1930;Bank", "1 930,00;Bank").replace(";", "\t"),
         PLAIN.replace("Konto;Namn", "Konto").replace(";Bank", " Bank").replace(";Kapital", " K")
@@ -82,10 +82,12 @@ def test_the_same_balances_are_read_however_they_are_printed(text):
 def test_sheets_with_other_accounts_are_one_list_and_a_copy_is_left():
     head, *rows = PLAIN.splitlines()
     sheets = {"Info": "Hej", "Tom": head, "Balans": "\n".join([head, *rows[:2]])}
-    found = parse_books_file(workbook(**sheets, Resultat="\n".join([head, *rows[2:]]), Kopia=PLAIN))
+    parsed = parse_books_file(
+        workbook(**sheets, Resultat="\n".join([head, *rows[2:]]), Kopia=PLAIN)
+    )
 
-    assert found.years[0].amounts == AMOUNTS
-    assert [text.split(",")[0] for text in found.unread] == [
+    assert parsed.years[0].amounts == AMOUNTS
+    assert [text.split(",")[0] for text in parsed.unread] == [
         "Bladet Info", "Bladet Tom", "Bladet Kopia",
     ]  # fmt: skip
 
@@ -94,25 +96,25 @@ def test_a_column_of_projects_gives_objects_with_or_without_a_row_for_the_accoun
     rows = PLAIN.replace("Saldo", "Saldo;Projekt") + "4010;;400;11 Steget\n4010;;300;Arena"
 
     for text in (rows, rows.replace("4010;Insatser;700\n", "")):
-        found = parse_books_file(text.encode())
-        assert found.years[0].amounts == AMOUNTS
-        assert found.years[0].parts == {"6:11": {"4010": 40_000}, "6:Arena": {"4010": 30_000}}
+        parsed = parse_books_file(text.encode())
+        assert parsed.years[0].amounts == AMOUNTS
+        assert parsed.years[0].parts == {"6:11": {"4010": 40_000}, "6:Arena": {"4010": 30_000}}
 
 
 def test_a_kommuns_rows_for_each_part_of_an_account_are_added():
-    found = parse_books_file(
+    parsed = parse_books_file(
         b"Verksamhet;Konto;Konto (T);Projekt;Utfall ack\n1;1930;Bank;;-600\n"
         b"1;4538;Bidrag;Arena;100\n2;4538;Bidrag;Arena;200\n2;4538;Bidrag;;300"
     )
 
-    assert (found.years[0].results, found.names["4538"]) == ({"4538": 60_000}, "Bidrag")
-    assert found.years[0].parts == {"6:Arena": {"4538": 30_000}}
+    assert (parsed.years[0].results, parsed.names["4538"]) == ({"4538": 60_000}, "Bidrag")
+    assert parsed.years[0].parts == {"6:Arena": {"4538": 30_000}}
 
 
 def test_columns_called_by_years_give_the_year_before_too():
-    found = parse_books_file(b"Konto;2015;2016\n1930;5;9\n3980;-5;-9")
+    parsed = parse_books_file(b"Konto;2015;2016\n1930;5;9\n3980;-5;-9")
 
-    assert [one.results for one in found.years.values()] == [{"3980": -900}, {"3980": -500}]
+    assert [year.results for year in parsed.years.values()] == [{"3980": -900}, {"3980": -500}]
 
 
 def test_what_a_month_opened_with_is_no_opening_balance():
@@ -138,7 +140,7 @@ def test_the_period_is_read_from_the_title(title, day):
 
 
 @pytest.mark.parametrize(
-    ("content", "told"),
+    ("content", "error"),
     [
         (PLAIN.replace("700", "750,50"), "det skiljer 50,50 kr"),
         (PLAIN.replace("-1 100,10", "1 100"), "det skiljer 2 200,10 kr"),
@@ -158,10 +160,10 @@ def test_the_period_is_read_from_the_title(title, day):
         (bytes.fromhex("d0cf11e0a1b11ae1"), "äldre format"),
         (bytes.fromhex("d0cf11e0a1b11ae1") + "EncryptedPackage".encode("utf-16-le"), "lösenord"),
     ],
-    ids=lambda one: one[:20] if isinstance(one, str) else "",
+    ids=lambda param: param[:20] if isinstance(param, str) else "",
 )
-def test_a_refusal_names_the_row_and_the_cause(refusal, content, told):
-    assert told in refusal(content.encode() if isinstance(content, str) else content)
+def test_a_refusal_names_the_row_and_the_cause(refusal, content, error):
+    assert error in refusal(content.encode() if isinstance(content, str) else content)
 
 
 def test_a_month_of_last_year_is_not_last_year():

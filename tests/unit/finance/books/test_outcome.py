@@ -17,7 +17,7 @@ from app.finance.books.domain.outcome import (
 from app.finance.books.domain.parsed import Balances, ParsedFile
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, build_funded_activity
 from app.kernel.core.money import sum_by_key
-from tests.factories.books import BUREAU, DATA, OPEN, printed_rows, rows_of, sie
+from tests.factories.books import BUREAU, DATA, OPEN, build_rows_from_outcomes, printed_rows, sie
 
 MEMBERS = ("Region Norrbotten", "Luleå kommun", "Piteå kommun", "Boden kommun", "Älvsbyns kommun")
 LINES = all_lines(build_member_line(number, name) for number, name in enumerate(MEMBERS))
@@ -59,7 +59,7 @@ def test_the_suggestions_alone_give_the_printed_tables_of_2024():
     }
     years = [outcome((DATA / BUREAU).read_bytes(), index) for index in (0, -1)]
 
-    assert rows_of(years, notes) == printed_rows(BUREAU)
+    assert build_rows_from_outcomes(years, notes) == printed_rows(BUREAU)
 
 
 @pytest.mark.parametrize(
@@ -73,12 +73,16 @@ def test_the_suggestions_alone_give_the_printed_tables_of_2024():
     ],
 )
 def test_result_and_equity_are_the_same_however_the_year_is_closed(records):
-    found = outcome(sie(records))
+    book_outcome = outcome(sie(records))
     behind = book_tables.build_accounts_table(
-        "", [found], lambda one: one.line.key == "equity_brought", equity=True
+        "", [book_outcome], lambda post: post.line.key == "equity_brought", equity=True
     )
 
-    assert (found.result, found.lines["equity_brought"], found.equity) == (30_000, 10_000, 40_000)
+    assert (book_outcome.result, book_outcome.lines["equity_brought"], book_outcome.equity) == (
+        30_000,
+        10_000,
+        40_000,
+    )
     assert behind.rows[-1].cells[0].text == "100,00"
 
 
@@ -86,14 +90,14 @@ def test_an_object_takes_its_costs_to_its_line_and_initiative_and_leaves_its_inc
     parts = (
         "#OUB 0 4010 {6 a} 500\n#OUB 0 3980 {6 a} -80\n#OUB 0 4010 {6 b} 50\n#OUB 0 4010 {1 c} 9"
     )
-    found = outcome(sie(OPEN + parts), chosen={"6:a": LinePlacement("structural", STEPS)})
+    book_outcome = outcome(sie(OPEN + parts), chosen={"6:a": LinePlacement("structural", STEPS)})
 
-    assert [found.lines[key] for key in ("state", "structural", "individual")] == [
+    assert [book_outcome.lines[key] for key in ("state", "structural", "individual")] == [
         100_000,
         50_000,
         20_000,
     ]
-    assert sum_by_key((post.purpose, post.ore) for post in found.posts if post.purpose) == {
+    assert sum_by_key((post.purpose, post.ore) for post in book_outcome.posts if post.purpose) == {
         STEPS: 50_000,
         UNALLOCATED: 20_000,
     }
@@ -114,9 +118,9 @@ def test_a_projects_salaries_are_both_staff_costs_and_its_cost():
 
 
 def test_rule_place_an_account_without_a_place_meets_no_line():
-    found = outcome(sie(OPEN.replace("4010", "9010")))
+    book_outcome = outcome(sie(OPEN.replace("4010", "9010")))
 
-    assert [one.account for one in found.posts] == ["1930", "2067", "3980"]
+    assert [post.account for post in book_outcome.posts] == ["1930", "2067", "3980"]
 
 
 @pytest.mark.parametrize(
@@ -150,13 +154,13 @@ def test_a_chart_without_a_name_is_known_by_its_contributions():
 
 
 def test_an_initiative_is_suggested_only_when_one_is_meant():
-    known = {1: "Steget", 2: "Steget fram", 3: "Arena"}
+    names_by_id = {1: "Steget", 2: "Steget fram", 3: "Arena"}
     names = ("STEGET FRAM", "Projekt Arena", "Steget fram 2", "")
 
-    assert [charts.suggest_initiative(name, known) for name in names] == [2, 3, None, None]
+    assert [charts.suggest_initiative(name, names_by_id) for name in names] == [2, 3, None, None]
 
 
-def test_kronor_are_rounded_from_ore_away_from_nothing():
+def test_half_kronor_are_rounded_away_from_zero():
     assert [whole_kronor(ore) for ore in (149, 150, -150, 138_795_970)] == [1, 2, -2, 1_387_960]
     assert KeyFigures(2018, equity=102_460_170, assets=152_625_390).solidity == 67
     assert KeyFigures(2018, equity=5).solidity is None

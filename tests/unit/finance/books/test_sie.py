@@ -27,7 +27,10 @@ VOUCHER = """#VER A 1 20160315 "Rekvisition"
 @pytest.mark.parametrize(
     "content",
     [
-        *(sie(encoding=one) for one in ("cp1252", "mac_roman", "utf-8", "utf-8-sig", "utf-16")),
+        *(
+            sie(encoding=encoding)
+            for encoding in ("cp1252", "mac_roman", "utf-8", "utf-8-sig", "utf-16")
+        ),
         sie().replace(b"\n", b"\r\n") + b"\x1a",
         sie().replace(b"\n", b"\r"),
         sie().replace(b" 0 ", b"\t0\t"),
@@ -40,35 +43,39 @@ VOUCHER = """#VER A 1 20160315 "Rekvisition"
     ],
 )
 def test_the_same_books_are_read_however_they_are_written(content):
-    found = parse_books_file(content)
+    parsed = parse_books_file(content)
 
-    assert (found.years, found.names) == (PLAIN.years, PLAIN.names)
-    assert found.years[0].results == {"3980": -100_000, "4010": 70_000}
-    assert found.names["1930"] == "Företagskonto"
+    assert (parsed.years, parsed.names) == (PLAIN.years, PLAIN.names)
+    assert parsed.years[0].results == {"3980": -100_000, "4010": 70_000}
+    assert parsed.names["1930"] == "Företagskonto"
 
 
-def test_what_a_file_says_of_itself_is_read_and_the_unknown_is_counted():
-    found = parse_books_file(
+def test_file_metadata_is_read_and_unknown_records_are_counted():
+    parsed = parse_books_file(
         b'#FLAGGA 0\n#FNAMN Norra f\x94rbundet\n#PROGRAM "Bok \\"ett\\"" 2\n#ORGNR\n#GEN 2017\n'
         b"#VALUTA SEK\n#VALUTA EUR\n#NYHET 1\n#NYHET 2\nlos text\n#KONTO 4010 19121212-1212"
         + OPEN.encode()
     )
 
-    assert (found.form, found.company, found.program) == ("SIE 1", "Norra förbundet", 'Bok "ett" 2')
-    assert found.skipped == {"#NYHET": 2, "Rader utan #": 1}
-    assert found.remarks == ["Filens valuta är EUR, inte kronor."]
-    assert (found.organisation_number, found.made_on, checks.estimate_end_date(found)) == (
+    assert (parsed.form, parsed.company, parsed.program) == (
+        "SIE 1",
+        "Norra förbundet",
+        'Bok "ett" 2',
+    )
+    assert parsed.skipped == {"#NYHET": 2, "Rader utan #": 1}
+    assert parsed.remarks == ["Filens valuta är EUR, inte kronor."]
+    assert (parsed.organisation_number, parsed.made_on, checks.estimate_end_date(parsed)) == (
         "",
         None,
         None,
     )
-    assert "1212" not in found.names["4010"]
+    assert "1212" not in parsed.names["4010"]
 
 
 def test_accounts_are_text_of_any_length():
-    found = parse_books_file(sie(OPEN.replace("4010", "04010A").replace("1930", "193")))
+    parsed = parse_books_file(sie(OPEN.replace("4010", "04010A").replace("1930", "193")))
 
-    assert found.list_keys_to_place() == ["04010A", "193", "2067", "3980"]
+    assert parsed.list_keys_to_place() == ["04010A", "193", "2067", "3980"]
 
 
 @pytest.mark.parametrize(
@@ -83,36 +90,39 @@ def test_accounts_are_text_of_any_length():
     ],
 )
 def test_an_object_is_a_part_of_its_account_and_is_counted_once(records):
-    found = parse_books_file(sie(f"{PROJECT}{OPEN}{records}\n"))
+    parsed = parse_books_file(sie(f"{PROJECT}{OPEN}{records}\n"))
 
-    assert found.years[0].parts == {"6:1": {"4010": 50_000}}
-    assert (found.years[0].results["4010"], found.format_label("6:1")) == (70_000, "1 Vägen vidare")
-    assert not found.remarks
+    assert parsed.years[0].parts == {"6:1": {"4010": 50_000}}
+    assert (parsed.years[0].results["4010"], parsed.format_label("6:1")) == (
+        70_000,
+        "1 Vägen vidare",
+    )
+    assert not parsed.remarks
 
 
 def test_objects_of_two_dimensions_are_kept_apart():
-    found = parse_books_file(
+    parsed = parse_books_file(
         sie(OPEN + '#UNDERDIM 21 "Del" 1\n#PSALDO 0 201601 4010 {1 a 21 b 6 c} 500')
     )
 
-    assert list(found.used_dimensions().values()) == ["Projekt", "Del", "Kostnadsställe"]
-    assert found.list_keys_to_place(0, "21")[4:] == ["21:b"]
+    assert list(parsed.used_dimensions().values()) == ["Projekt", "Del", "Kostnadsställe"]
+    assert parsed.list_keys_to_place(0, "21")[4:] == ["21:b"]
 
 
 def test_type_2_has_no_objects():
-    found = parse_books_file(
+    parsed = parse_books_file(
         sie(OPEN + "#PSALDO 0 201601 4010 {6 1} 500").replace(b"TYP 4", b"TYP 2")
     )
 
-    assert (found.years[0].parts, found.skipped) == ({}, {"#PSALDO med objekt": 1})
+    assert (parsed.years[0].parts, parsed.skipped) == ({}, {"#PSALDO med objekt": 1})
 
 
-def test_vouchers_that_do_not_give_the_balances_are_told_of_and_other_years_left():
+def test_vouchers_mismatching_balances_are_remarked_and_other_years_ignored():
     later = VOUCHER.replace("20160315", "20170105")
-    found = parse_books_file(sie(OPEN + VOUCHER.replace("{} 200.00", "{} 1") + later))
+    parsed = parse_books_file(sie(OPEN + VOUCHER.replace("{} 200.00", "{} 1") + later))
 
-    assert (found.vouchers, found.years[0].parts) == (2, {"6:1": {"4010": 50_000}})
-    assert "konto 4010" in found.remarks[0]
+    assert (parsed.vouchers, parsed.years[0].parts) == (2, {"6:1": {"4010": 50_000}})
+    assert "konto 4010" in parsed.remarks[0]
 
 
 @pytest.mark.parametrize(
@@ -130,7 +140,7 @@ def test_the_day_that_the_books_reach_is_suggested(records, day):
 
 
 @pytest.mark.parametrize(
-    ("records", "standing"),
+    ("records", "expected"),
     [
         (OPEN, YearBalance.OPEN),
         (OPEN.replace("-100.00", "-60.00"), YearBalance.UNMOVED),
@@ -138,14 +148,16 @@ def test_the_day_that_the_books_reach_is_suggested(records, day):
         (OPEN + "#UB 0 2069 -300", YearBalance.INTO_EQUITY),
     ],
 )
-def test_rule_books_a_year_balances_in_four_ways(records, standing):
-    found = parse_books_file(sie(records))
+def test_rule_books_a_year_balances_in_four_ways(records, expected):
+    parsed = parse_books_file(sie(records))
 
-    assert checks.classify_balance(found.years[0]) is standing
-    assert any("40\u00a0kr" in one for one in found.remarks) == (standing is YearBalance.UNMOVED)
+    assert checks.classify_balance(parsed.years[0]) is expected
+    assert any("40\u00a0kr" in remark for remark in parsed.remarks) == (
+        expected is YearBalance.UNMOVED
+    )
 
 
-def _summed(encoding: str) -> bytes:
+def _build_sie_with_checksum(encoding: str) -> bytes:
     fields = "".join((CHART + OPEN).replace('"', "").split())
     names = fields.replace("Balanseratresultat", "Balanserat resultat")
     names = names.replace("Driftbidragfrånstaten", "Driftbidrag från staten")
@@ -156,18 +168,20 @@ def _summed(encoding: str) -> bytes:
 def test_a_checksum_holds_also_when_the_letters_have_been_recoded_or_destroyed():
     assert parse_books_file((DATA / BUREAU).read_bytes()).checksum == 2263581860
     assert (
-        parse_books_file(_summed("utf-8")).checksum
-        == parse_books_file(_summed("cp437")).checksum
+        parse_books_file(_build_sie_with_checksum("utf-8")).checksum
+        == parse_books_file(_build_sie_with_checksum("cp437")).checksum
         is not None
     )
 
-    destroyed = parse_books_file(_summed("cp437").decode(errors="replace").encode())
+    destroyed = parse_books_file(
+        _build_sie_with_checksum("cp437").decode(errors="replace").encode()
+    )
     assert destroyed.checksum is None
     assert "felkodade" in destroyed.remarks[0]
 
 
 @pytest.mark.parametrize(
-    ("content", "told"),
+    ("content", "error"),
     [
         (sie(OPEN.replace("700.00", "733.25")), "det skiljer 33,25 kr"),
         (sie(OPEN.replace("700.00", "700.005")), "700.005 på rad 15 har fler än två decimaler"),
@@ -179,10 +193,13 @@ def test_a_checksum_holds_also_when_the_letters_have_been_recoded_or_destroyed()
         (sie(OPEN.partition("#RES")[0]), "inga resultatkonton, och därför saknas 300 kr"),
         (sie("#RES 0 3980 -5"), "inga balanskonton"),
         (sie(OPEN + VOUCHER[:-3]), "slutar mitt i en verifikation"),
-        (_summed("cp437")[:-30], "slutar mitt i rad 13"),
-        (_summed("cp437").rpartition(b"#")[0], "slutar före sin kontrollsumma"),
-        (_summed("cp437").replace(b"Balanserat", b"Annat"), "kontrollsumman ska vara"),
-        (_summed("cp437")[:-1] + b"x\n", "i filen går inte att läsa"),
+        (_build_sie_with_checksum("cp437")[:-30], "slutar mitt i rad 13"),
+        (_build_sie_with_checksum("cp437").rpartition(b"#")[0], "slutar före sin kontrollsumma"),
+        (
+            _build_sie_with_checksum("cp437").replace(b"Balanserat", b"Annat"),
+            "kontrollsumman ska vara",
+        ),
+        (_build_sie_with_checksum("cp437")[:-1] + b"x\n", "i filen går inte att läsa"),
         (sie("\r" * 1_000_000), "fler än en miljon rader"),
         (sie() + sie(), "På rad 16 börjar ytterligare en SIE-fil"),
         (sie(OPEN + "".join(f"#RES 0 5{n} 1\n#RES 0 6{n} -1\n" for n in range(500))), "1 000 kon"),
@@ -194,17 +211,17 @@ def test_a_checksum_holds_also_when_the_letters_have_been_recoded_or_destroyed()
         (bytes(range(256)) * 9, "Det här är ingen SIE-fil"),
         (b" \n", "Filen är tom"),
     ],
-    ids=lambda one: one[:25] if isinstance(one, str) else "",
+    ids=lambda param: param[:25] if isinstance(param, str) else "",
 )
-def test_rule_books_a_refusal_names_cause_and_difference(refusal, content, told):
-    assert told in refusal(content)
+def test_rule_books_a_refusal_names_cause_and_difference(refusal, content, error):
+    assert error in refusal(content)
 
 
 def test_a_broken_financial_year_is_read_but_makes_no_book(refusal):
     content = sie().replace(b"20160101 20161231", b"20150701 20160630")
 
     assert "2015-07-01–2016-06-30" in refusal(
-        content, lambda one: checks.trim_for_storage(parse_books_file(one))
+        content, lambda file_content: checks.trim_for_storage(parse_books_file(file_content))
     )
     assert (
         checks.trim_for_storage(parse_books_file(content.replace(b"20160630", b"20161231")))
@@ -222,7 +239,7 @@ def test_a_year_before_is_kept_only_when_it_is_sound():
     assert "Föregående år" in broken.remarks[0]
 
 
-def test_a_file_that_ends_before_its_results_and_balances_by_chance_is_told_of():
+def test_file_without_results_that_balances_by_chance_gets_remark():
     assert "varken intäkter" in parse_books_file(sie("#IB 0 1930 5\n#UB 0 1930 5")).remarks[0]
 
 

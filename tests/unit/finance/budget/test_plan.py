@@ -31,7 +31,7 @@ def plan(amounts):
 
 
 def test_the_table_adds_up_with_financial_costs_taken_off():
-    made = plan(
+    budget_plan = plan(
         {
             BudgetItem(STATE): (900_00, 800_00, 0),
             STEPS: (300_00, 0, 0),
@@ -40,14 +40,14 @@ def test_the_table_adds_up_with_financial_costs_taken_off():
             BudgetItem("fin_cost"): (10_00, 0, 0),
         }
     )
-    rows = {row.label: [cell.text for cell in row.cells] for row in made.table.rows}
+    rows = {row.label: [cell.text for cell in row.cells] for row in budget_plan.table.rows}
 
     assert rows["Summa insatser"] == ["500", "100", "0"]
     assert rows["Summa kostnader"] == ["550", "150", "0"]
     assert rows["Finansiella kostnader"] == ["−10", "0", "0"]
     assert rows["Resultat"] == ["340", "650", "0"]
-    assert (made.for_initiatives(), made.for_initiatives(2027)) == (500_00, 100_00)
-    assert (made.frame(2027), made.by_line(2029)) == (100_00, {})
+    assert (budget_plan.for_initiatives(), budget_plan.for_initiatives(2027)) == (500_00, 100_00)
+    assert (budget_plan.frame(2027), budget_plan.by_line(2029)) == (100_00, {})
 
 
 def test_next_year_begins_as_its_plan_and_an_initiative_ends_with_it():
@@ -70,9 +70,9 @@ def test_what_is_granted_is_taken_from_what_was_not_shared_out_and_counted_once(
     }
     planned[BudgetItem(STRUCTURAL)] = (500_00, 0, 0)
 
-    found = rules.apply_grants(planned, {STEPS: (300_00, 149_50, 0)})
+    amounts = rules.apply_grants(planned, {STEPS: (300_00, 149_50, 0)})
 
-    assert found == {
+    assert amounts == {
         STEPS: (300_00, 150_00, 50_00),
         FREE: (0, 0, 100_00),
         BudgetItem(STRUCTURAL): (400_00, 0, 0),
@@ -80,11 +80,11 @@ def test_what_is_granted_is_taken_from_what_was_not_shared_out_and_counted_once(
 
 
 def test_contributions_take_the_place_of_a_lump_sum_but_not_of_a_plan_that_differs():
-    found = rules.apply_contributions(
+    amounts = rules.apply_contributions(
         {BudgetItem("contributions"): (8, 8, 9)}, {STATE: 5, "member-4": 5}
     )
 
-    assert found == {
+    assert amounts == {
         BudgetItem("contributions"): (0, 0, 9),
         BudgetItem(STATE): (5, 5, 0),
         BudgetItem("member-4"): (5, 5, 0),
@@ -109,11 +109,13 @@ def read(text):
     return pasting.parse_pasted_table([line.split("\t") for line in text.split("\n")], 2026)
 
 
-def pasted(text):
-    found = defaultdict(Counter)
+def sum_pasted_kronor(text):
+    kronor_by_label = defaultdict(Counter)
     for row in read(text).rows:
-        found[row.label].update({at: abs(ore) // 100 for at, ore in row.amounts.items()})
-    return {name: dict(years) for name, years in found.items()}
+        kronor_by_label[row.label].update(
+            {year_index: abs(ore) // 100 for year_index, ore in row.amounts.items()}
+        )
+    return {name: dict(years) for name, years in kronor_by_label.items()}
 
 
 @pytest.mark.parametrize(
@@ -132,7 +134,7 @@ def pasted(text):
     ],
 )
 def test_a_budget_is_read_as_offices_lay_it_out(text):
-    assert pasted(text) == {"Hyra": {0: 75_000, 1: 76_000, 2: 0}}
+    assert sum_pasted_kronor(text) == {"Hyra": {0: 75_000, 1: 76_000, 2: 0}}
 
 
 @pytest.mark.parametrize(
@@ -148,14 +150,17 @@ def test_a_budget_is_read_as_offices_lay_it_out(text):
 )
 def test_what_cannot_be_read_is_named(text, code):
     with pytest.raises(DomainError, match=code):
-        pasted(text)
+        sum_pasted_kronor(text)
 
 
 def test_a_row_is_known_by_the_member_alone():
-    known = pasting.map_items_by_name([BudgetItem("member-4"), FREE], LINES)
+    items_by_name = pasting.map_items_by_name([BudgetItem("member-4"), FREE], LINES)
 
-    assert known["älvby kommun"] == BudgetItem("member-4")
-    assert known["individinriktade insatser"] == known["individinriktade insatser, ej fördelat"]
+    assert items_by_name["älvby kommun"] == BudgetItem("member-4")
+    assert (
+        items_by_name["individinriktade insatser"]
+        == items_by_name["individinriktade insatser, ej fördelat"]
+    )
 
 
 @pytest.mark.parametrize(
@@ -170,37 +175,37 @@ def test_a_row_is_known_by_the_member_alone():
     ids=range(5),
 )
 def test_a_row_with_another_sign_than_its_neighbours_is_named_and_put_on_the_other_side(text, odd):
-    found = read(f"{text}\nBelopp i tkr")
+    table = read(f"{text}\nBelopp i tkr")
 
     assert {
-        r.label: pasting.guess_budget_item(r, [], LINES).line for r in found.rows if r.odd
+        row.label: pasting.guess_budget_item(row, [], LINES).line for row in table.rows if row.odd
     } == odd
-    assert len(found.remarks) == len(odd)
+    assert len(table.remarks) == len(odd)
 
 
 def test_a_row_of_an_unknown_name_gets_a_likely_place():
-    known = BudgetItem(INDIVIDUAL, "Orangeriet Boden", 7)
+    known_item = BudgetItem(INDIVIDUAL, "Orangeriet Boden", 7)
     rows = read(
         "Kansli\t1\nOkänt\t1\nIntäkter\nStaten (FK/AF)\t1\nKommunerna\t1\nRänta\t1\nGåva\t1\n"
         "Insatser\nOrangeriet\t1\nLotsen\t1\nKostnader\nEkonomitjänst\t1\nÖvrigt\t1\nArena\t1"
     ).rows
 
-    assert [pasting.guess_budget_item(one, [FREE, known], LINES) for one in rows] == [
+    assert [pasting.guess_budget_item(row, [FREE, known_item], LINES) for row in rows] == [
         BudgetItem("administration"),
         None,
         *map(BudgetItem, ("state", "contributions", "fin_income", "other_income")),
-        known,
+        known_item,
         *map(BudgetItem, (INDIVIDUAL, "accounting", "other_cost")),
         None,
     ]
 
 
 def test_rule_frame_what_nobody_applies_for_is_no_room_for_applications():
-    own, granted = (
+    own_project, granted = (
         BudgetItem("structural", "Samordnare"),
         {BudgetItem(INDIVIDUAL, "Lotsen"): (400_00, 0, 0)},
     )
-    amounts = {own: (900_00, 0, 0), FREE: (300_00, 0, 0)}
+    amounts = {own_project: (900_00, 0, 0), FREE: (300_00, 0, 0)}
     draft = rules.BudgetPlan(
         1, 2026, 1, BudgetState.DRAFT, "", None, amounts, LINES, ["Samordnare"]
     )
@@ -231,14 +236,14 @@ def test_plan_years_that_only_grants_have_filled_are_no_plan():
 
 
 def test_a_groups_own_row_is_not_counted_beside_its_parts():
-    found = read(
+    table = read(
         "Staten\t8\nRegionen\t4\nKommunerna\t4\nInsatser\t15\nArena\t9\nLotsen\t6\n"
         "Administration\t5\nLöner\t4\nRevision\t1\nHyra\t20\nEl\t10\nVärme\t10"
     )
 
-    assert [one.label for one in found.rows][2:6] == ["Kommunerna", "Arena", "Lotsen", "Löner"]
-    assert pasting.guess_budget_item(found.rows[3], [], LINES) == FREE
-    assert [one.split()[0] for one in found.remarks] == [
+    assert [row.label for row in table.rows][2:6] == ["Kommunerna", "Arena", "Lotsen", "Löner"]
+    assert pasting.guess_budget_item(table.rows[3], [], LINES) == FREE
+    assert [remark.split()[0] for remark in table.remarks] == [
         "”Hyra”", "”Administration”", "”Insatser”", "Beloppen",
     ]  # fmt: skip
 

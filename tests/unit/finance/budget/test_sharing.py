@@ -83,13 +83,15 @@ def test_keys_are_read_and_written_as_people_have_them():
 
 
 def test_parts_of_a_contribution_add_up_and_are_late_one_by_one():
-    one = MemberShare(4, "Kommun A", "", 100_300, 100_300, 0, "member-4")
+    share = MemberShare(4, "Kommun A", "", 100_300, 100_300, 0, "member-4")
     today = date(2026, 5, 1)
-    assert one.tag(today)[1] == "Inte begärt"
+    assert share.tag(today)[1] == "Inte begärt"
     for month in (2, 5, 8, 11):
-        one = replace(one, requests=(*one.requests, (date(2026, month, 1), one.next_instalment(4))))
+        share = replace(
+            share, requests=(*share.requests, (date(2026, month, 1), share.next_instalment(4)))
+        )
 
-    assert [ore for _, ore in one.requests] == [25_000, 25_000, 25_000, 25_300]
-    tags = [replace(one, received=ore).tag(today)[1] for ore in (24_900, 25_000, 100_300)]
+    assert [ore for _, ore in share.requests] == [25_000, 25_000, 25_000, 25_300]
+    tags = [replace(share, received=ore).tag(today)[1] for ore in (24_900, 25_000, 100_300)]
     assert tags == ["Försenat", "Begärt", "Betalt"]
-    assert replace(one, requests=(), received=100).tag(today)[1] == "Delvis betalt"
+    assert replace(share, requests=(), received=100).tag(today)[1] == "Delvis betalt"

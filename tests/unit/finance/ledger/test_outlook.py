@@ -28,7 +28,7 @@ AUTUMN, YEAR_END = date(2026, 8, 31), date(2026, 12, 31)
 PLAN = BudgetPlan(1, 2026, 1, BudgetState.ADOPTED, "§ 1", None, {}, LINES)
 
 
-def posts(item, day=None, **kronor):
+def build_entries(item, day=None, **kronor):
     purpose = find_purpose(LINES[item.line], item.activity)
     return [
         Entry(Stage(stage), purpose, 2026, 100 * value, stage, day, line=item.line)
@@ -50,22 +50,22 @@ def rows(*entries, booked_to=AUTUMN, budget=PLAN):
 
 
 def test_granted_paid_and_booked_are_the_same_kronor_in_one_row():
-    found = rows(
-        *posts(BudgetItem(STRUCTURAL, "Planerad", STEPS.activity), budget=300),
-        *posts(STEPS, granted=250, paid=100, booked=120),
-        *posts(BudgetItem(INDIVIDUAL), budget=200),
-        *posts(BudgetItem("rent", "Källaren"), budget=10),
-        *posts(BudgetItem("rent"), budget=40, booked=30),
-        *posts(BudgetItem(STATE), budget=600, granted=590, paid=300, booked=400),
-        *posts(BudgetItem("fin_cost"), booked=5),
+    rows_by_label = rows(
+        *build_entries(BudgetItem(STRUCTURAL, "Planerad", STEPS.activity), budget=300),
+        *build_entries(STEPS, granted=250, paid=100, booked=120),
+        *build_entries(BudgetItem(INDIVIDUAL), budget=200),
+        *build_entries(BudgetItem("rent", "Källaren"), budget=10),
+        *build_entries(BudgetItem("rent"), budget=40, booked=30),
+        *build_entries(BudgetItem(STATE), budget=600, granted=590, paid=300, booked=400),
+        *build_entries(BudgetItem("fin_cost"), booked=5),
     )
 
-    assert found["Stegen"] == "300 250 100 120 250 50"
-    assert found["Individinriktade insatser, ej fördelat"] == "200 – – – 0 200"
-    assert found["Lokalhyra"] == "50 – – 30 50 20"
-    assert found["Summa kostnader"] == "550 250 100 150 300 270"
-    assert found["Driftbidrag från staten"] == "600 590 300 400 590 300"
-    assert found["Resultat"] == "50 – – 245 285 –"
+    assert rows_by_label["Stegen"] == "300 250 100 120 250 50"
+    assert rows_by_label["Individinriktade insatser, ej fördelat"] == "200 – – – 0 200"
+    assert rows_by_label["Lokalhyra"] == "50 – – 30 50 20"
+    assert rows_by_label["Summa kostnader"] == "550 250 100 150 300 270"
+    assert rows_by_label["Driftbidrag från staten"] == "600 590 300 400 590 300"
+    assert rows_by_label["Resultat"] == "50 – – 245 285 –"
 
 
 @pytest.mark.parametrize(
@@ -77,39 +77,40 @@ def test_granted_paid_and_booked_are_the_same_kronor_in_one_row():
     ],
 )
 def test_books_that_name_no_initiative_are_not_added_to_the_grants(booked, booked_to, sums):
-    every = [
-        *posts(STEPS, budget=300, granted=250),
-        *posts(BudgetItem(INDIVIDUAL), budget=200, booked=booked),
+    entries = [
+        *build_entries(STEPS, budget=300, granted=250),
+        *build_entries(BudgetItem(INDIVIDUAL), budget=200, booked=booked),
     ]
 
-    assert rows(*every, booked_to=booked_to)["Summa insatser"] == sums
+    assert rows(*entries, booked_to=booked_to)["Summa insatser"] == sums
 
 
 def test_what_is_left_of_every_member_is_counted_in_one_way():
-    state = posts(BudgetItem(STATE), budget=600, granted=600, booked=400)
-    other = posts(BudgetItem("member-4"), budget=300, granted=300, paid=100, booked=200)
+    state = build_entries(BudgetItem(STATE), budget=600, granted=600, booked=400)
+    other = build_entries(BudgetItem("member-4"), budget=300, granted=300, paid=100, booked=200)
 
-    left = [
-        column(outlook(one, AUTUMN, PLAN), OutlookColumn.LEFT) for one in (state, state + other)
+    remaining = [
+        column(outlook(entries, AUTUMN, PLAN), OutlookColumn.LEFT)
+        for entries in (state, state + other)
     ]
 
-    assert left == [
+    assert remaining == [
         {BudgetItem(STATE): 200_00},
         {BudgetItem(STATE): 600_00, BudgetItem("member-4"): 200_00},
     ]
 
 
 def test_contributions_in_a_lump_are_not_added_to_each_members():
-    found = rows(
-        *posts(BudgetItem("contributions"), budget=800, booked=400),
-        *posts(BudgetItem(STATE), granted=800),
+    rows_by_label = rows(
+        *build_entries(BudgetItem("contributions"), budget=800, booked=400),
+        *build_entries(BudgetItem(STATE), granted=800),
     )
 
-    assert found["Summa intäkter"] == "800 800 – 400 800 400"
+    assert rows_by_label["Summa intäkter"] == "800 800 – 400 800 400"
 
 
 @pytest.mark.parametrize(
-    ("known", "booked_to", "forecast"),
+    ("kronor_by_stage", "booked_to", "forecast"),
     [
         ({"owner_estimate": 200}, AUTUMN, 200),
         ({"owner_estimate": 400}, AUTUMN, 250),
@@ -118,69 +119,74 @@ def test_contributions_in_a_lump_are_not_added_to_each_members():
     ],
 )
 def test_the_forecast_is_the_owners_within_the_grant_until_the_books_know_better(
-    known, booked_to, forecast
+    kronor_by_stage, booked_to, forecast
 ):
-    found = outlook(posts(STEPS, granted=250, **known), booked_to)
+    year_outlook = outlook(build_entries(STEPS, granted=250, **kronor_by_stage), booked_to)
 
-    assert column(found) == {STEPS: 100 * forecast}
-    assert found.total(StatementSection.COST) == 100 * forecast
-    assert found.result() == -100 * forecast
+    assert column(year_outlook) == {STEPS: 100 * forecast}
+    assert year_outlook.total(StatementSection.COST) == 100 * forecast
+    assert year_outlook.result() == -100 * forecast
 
 
 def test_two_initiatives_of_one_name_stay_two_and_nothing_is_left_without_a_budget():
     again = BudgetItem.of(build_funded_activity("Stegen", initiative_id=8))
-    every = [*posts(STEPS, granted=1), *posts(again, granted=2)]
+    entries = [*build_entries(STEPS, granted=1), *build_entries(again, granted=2)]
 
-    assert column(outlook(every)) == {STEPS: 100, again: 200}
-    assert rows(*every, budget=None)["Summa insatser"] == "– 3 – – 3 –"
+    assert column(outlook(entries)) == {STEPS: 100, again: 200}
+    assert rows(*entries, budget=None)["Summa insatser"] == "– 3 – – 3 –"
 
 
 @pytest.mark.parametrize(
-    ("booked_to", "outcome", "told"),
+    ("booked_to", "outcome", "expected_ending"),
     [
         (YEAR_END, {"booked": 160}, "Bokfört blev 160 kr. Prognosen var 40 kr eller 25 % för hög."),
         (YEAR_END, {"booked": 250}, "Bokfört blev 250 kr. Prognosen var 50 kr eller 20 % för låg."),
         (YEAR_END, {"booked": 200}, "Prognosen stämde."),
     ],
 )
-def test_last_years_forecast_is_judged_by_what_was_known_then(booked_to, outcome, told):
-    known = [
-        *posts(STEPS, date(2026, 1, 5), granted=250),
-        *posts(STEPS, AUTUMN, owner_estimate=200),
-        *posts(STEPS, date(2026, 9, 1), owner_estimate=160),
+def test_last_years_forecast_is_judged_by_what_was_known_then(booked_to, outcome, expected_ending):
+    entries = [
+        *build_entries(STEPS, date(2026, 1, 5), granted=250),
+        *build_entries(STEPS, AUTUMN, owner_estimate=200),
+        *build_entries(STEPS, date(2026, 9, 1), owner_estimate=160),
     ]
-    now = outlook([*known, *posts(STEPS, **outcome)], booked_to)
+    now = outlook([*entries, *build_entries(STEPS, **outcome)], booked_to)
 
-    assert " ".join(describe_forecast_accuracy(now, outlook(known, as_of=AUTUMN)).split()).endswith(
-        told
-    )
-    assert describe_forecast_accuracy(now, outlook(known, as_of=date(2026, 1, 4))) == ""
+    assert " ".join(
+        describe_forecast_accuracy(now, outlook(entries, as_of=AUTUMN)).split()
+    ).endswith(expected_ending)
+    assert describe_forecast_accuracy(now, outlook(entries, as_of=date(2026, 1, 4))) == ""
 
 
 def test_a_forecast_is_not_judged_until_its_year_is_booked():
-    known = posts(STEPS, date(2026, 1, 5), granted=250)
-    now = outlook([*known, *posts(STEPS, paid=3)])
+    entries = build_entries(STEPS, date(2026, 1, 5), granted=250)
+    now = outlook([*entries, *build_entries(STEPS, paid=3)])
 
-    assert describe_forecast_accuracy(now, outlook(known, as_of=AUTUMN)) == ""
+    assert describe_forecast_accuracy(now, outlook(entries, as_of=AUTUMN)) == ""
 
 
 def test_a_name_never_joins_two_activities_but_the_office_is_asked():
     planned = BudgetItem.of(build_project_activity("Stegen", 3))
 
-    year = outlook([*posts(planned, budget=300), *posts(STEPS, granted=250)], budget=PLAN)
+    year = outlook(
+        [*build_entries(planned, budget=300), *build_entries(STEPS, granted=250)], budget=PLAN
+    )
 
     assert column(year) == {planned: 300_00, STEPS: 250_00}
     assert [(row.item, other) for row, other in year.doubles] == [(planned, STEPS.activity)]
 
 
 def test_what_is_returned_has_its_own_column_and_is_not_expected_to_be_spent():
-    entries = posts(STEPS, budget=300, granted=250, returned=40, paid=100)
+    entries = build_entries(STEPS, budget=300, granted=250, returned=40, paid=100)
 
     assert rows(*entries)["Stegen"] == "300 250 40 100 – 210 90"
 
 
 def test_whole_books_that_name_no_initiative_give_it_neither_an_outcome_nor_a_forecast():
-    entries = [*posts(STEPS, granted=250), *posts(BudgetItem(INDIVIDUAL), booked=200)]
+    entries = [
+        *build_entries(STEPS, granted=250),
+        *build_entries(BudgetItem(INDIVIDUAL), booked=200),
+    ]
 
     ledger = outlook(entries, YEAR_END).ledger
 

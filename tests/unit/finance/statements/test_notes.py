@@ -15,7 +15,15 @@ from app.finance.statements.domain import accounts, checks, fields, notes, thous
 from app.funding.figures.documents import build_workbook
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.exhibits import Chart, Row, RowWeight, Table, build_count_cell
-from tests.factories.statements import KR, LINES, booked, plain, printed, put_in, tables
+from tests.factories.statements import (
+    KR,
+    LINES,
+    build_outcome,
+    build_tables,
+    get_row_texts,
+    override_cells,
+    replace_nbsp,
+)
 
 OPENING = {
     "acquisition": 200_000,
@@ -26,8 +34,8 @@ OPENING = {
     "pensions": 300_000,
     "suppliers": 2_880_000,
 }
-LAST = booked(2023, state=900_000, staff=867_600, **OPENING)
-NOW = booked(
+LAST = build_outcome(2023, state=900_000, staff=867_600, **OPENING)
+NOW = build_outcome(
     2024,
     state=15_445_000,
     staff=15_609_000,
@@ -44,22 +52,25 @@ NOW = booked(
     pensions=350_000,
     suppliers=3_100_000,
 )
-TABLES = tables(NOW, LAST)
+TABLES = build_tables(NOW, LAST)
 
 
-def kronor(every, key, column=0):
+def read_kronor_column(all_tables, key, column=0):
     """Return a column of a table by the keys of its rows."""
-    rows = checks.Cells(every).tables[key].rows
+    rows = checks.Cells(all_tables).tables[key].rows
     values = {row.key: row.cells[column].value for row in rows if row.cells}
     return {row: None if ore is None else ore // KR for row, ore in values.items()}
 
 
-def captions(every):
-    return [table.caption for table in every if table.key.startswith("note_")]
+def list_note_captions(all_tables):
+    return [table.caption for table in all_tables if table.key.startswith("note_")]
 
 
 def test_placements_are_no_receivables_and_their_purchase_is_no_operation():
-    balances, flows = kronor(TABLES, "balance_sheet"), kronor(TABLES, "cash_flow")
+    balances, flows = (
+        read_kronor_column(TABLES, "balance_sheet"),
+        read_kronor_column(TABLES, "cash_flow"),
+    )
     assert (balances["receivables"], balances["placements"]) == (990_000, 5_300_000)
     assert [flows[row] for row in ("operating", "investing", "equipment", "securities")] == [
         -304_000,
@@ -67,7 +78,7 @@ def test_placements_are_no_receivables_and_their_purchase_is_no_operation():
         -60_000,
         -1_000_000,
     ]
-    assert kronor(TABLES, "note_placements") == {
+    assert read_kronor_column(TABLES, "note_placements") == {
         "opening": 4_000_000,
         "purchases": 1_000_000,
         "revaluation": 300_000,
@@ -77,14 +88,15 @@ def test_placements_are_no_receivables_and_their_purchase_is_no_operation():
 
 
 def test_the_balanskravsresultat_leaves_out_unrealised_gains():
-    assert kronor(TABLES, "balance_requirement") == {
+    assert read_kronor_column(TABLES, "balance_requirement") == {
         "result": 36_000,
         "realised": 0,
         "unrealised": -300_000,
         "total": -264_000,
     }
     values = {
-        field.name: plain(field.value or "") for field in fields.build_annual_report_fields(TABLES)
+        field.name: replace_nbsp(field.value or "")
+        for field in fields.build_annual_report_fields(TABLES)
     }
     assert values["balanskravsresultat"] == "−264 000 kr"
     assert values["balanskravsresultat.i_fjol"] == "32 400 kr"
@@ -115,23 +127,29 @@ def test_sales_and_changes_of_value_reach_balanskrav_and_cash_flow(
     year, adjusted, operating, investing
 ):
     owned = {"acquisition": 100, "accumulated": -40, "placements": 500, "financial_assets": 200}
-    every = tables(booked(2024, **owned | year), booked(2023, **owned))
-    flows = kronor(every, "cash_flow")
-    assert kronor(every, "balance_requirement")["total"] == adjusted
+    all_tables = build_tables(build_outcome(2024, **owned | year), build_outcome(2023, **owned))
+    flows = read_kronor_column(all_tables, "cash_flow")
+    assert read_kronor_column(all_tables, "balance_requirement")["total"] == adjusted
     assert (flows["operating"], flows["investing"]) == (operating, investing)
     assert "direct" not in flows
-    assert checks.check_sums(every) == []
+    assert checks.check_sums(all_tables) == []
 
 
 def test_a_change_of_value_is_not_guessed_onto_placements_beside_long_term_securities():
-    before = booked(2023, placements=500, financial_assets=200)
-    every = tables(booked(2024, unrealised_gains=30, placements=510, financial_assets=220), before)
-    assert kronor(every, "note_placements") == {"opening": 500, "change": 10, "total": 510}
-    assert "investments" not in checks.Cells(every).tables
+    before = build_outcome(2023, placements=500, financial_assets=200)
+    all_tables = build_tables(
+        build_outcome(2024, unrealised_gains=30, placements=510, financial_assets=220), before
+    )
+    assert read_kronor_column(all_tables, "note_placements") == {
+        "opening": 500,
+        "change": 10,
+        "total": 510,
+    }
+    assert "investments" not in checks.Cells(all_tables).tables
 
 
 def test_fixed_assets_go_from_opening_to_closing():
-    assert kronor(TABLES, "note_fixed_assets") == {
+    assert read_kronor_column(TABLES, "note_fixed_assets") == {
         "acquisition_opening": 200_000,
         "purchases": 60_000,
         "acquisition": 260_000,
@@ -140,41 +158,42 @@ def test_fixed_assets_go_from_opening_to_closing():
         "accumulated": -120_000,
         "total": 140_000,
     }
-    assert kronor(TABLES, "note_fixed_assets", 1)["purchases"] is None
+    assert read_kronor_column(TABLES, "note_fixed_assets", 1)["purchases"] is None
 
 
 def test_scrapped_assets_take_their_depreciation_along_and_keep_their_row():
-    before = booked(2023, acquisition=100, accumulated=-100)
-    every = tables(booked(2024, acquisition=70, accumulated=-70), before)
-    note = kronor(every, "note_fixed_assets")
+    before = build_outcome(2023, acquisition=100, accumulated=-100)
+    all_tables = build_tables(build_outcome(2024, acquisition=70, accumulated=-70), before)
+    note = read_kronor_column(all_tables, "note_fixed_assets")
     assert (note["purchases"], note["disposals"], note["total"]) == (-30, 30, 0)
-    assert kronor(every, "balance_sheet")["fixed_assets"] == 0
+    assert read_kronor_column(all_tables, "balance_sheet")["fixed_assets"] == 0
 
 
 @pytest.mark.parametrize("line", ["fixed_assets", "acquisition"])
 def test_a_net_value_is_never_printed_as_an_acquisition_value(line):
-    before = booked(2023, depreciation=20, **{line: 100})
-    every = tables(booked(2024, depreciation=20, **{line: 80}), before)
-    assert kronor(every, "note_fixed_assets") == {"unsplit": 80, "total": 80}
+    before = build_outcome(2023, depreciation=20, **{line: 100})
+    all_tables = build_tables(build_outcome(2024, depreciation=20, **{line: 80}), before)
+    assert read_kronor_column(all_tables, "note_fixed_assets") == {"unsplit": 80, "total": 80}
 
 
 def test_notes_are_numbered_as_the_statements_refer_to_them():
-    every = tables(
-        booked(2024, long_debt=5, **{line: ore // KR for line, ore in NOW.lines.items()}), LAST
+    all_tables = build_tables(
+        build_outcome(2024, long_debt=5, **{line: ore // KR for line, ore in NOW.lines.items()}),
+        LAST,
     )
-    cells = checks.Cells(every)
+    cells = checks.Cells(all_tables)
     statements = (cells.tables[key] for key in ("income_statement", "balance_sheet", "cash_flow"))
     references = {row.label: row.note for table in statements for row in table.rows if row.note}
     numbers = [int(number) for note in references.values() for number in note.split(", ")]
     assert [*dict.fromkeys(numbers)] == [*range(1, 15)]
     assert numbers[-4:] == [14, 7, 9, 12]
-    for caption in captions(every):
+    for caption in list_note_captions(all_tables):
         number, name = caption.removeprefix("Not ").split(". ")
         assert references.get(name, number).startswith(number)
 
 
 def test_an_association_with_none_of_it_has_the_five_notes():
-    assert captions(tables(booked(2024, state=10, rent=4, cash=6))) == [
+    assert list_note_captions(build_tables(build_outcome(2024, state=10, rent=4, cash=6))) == [
         "Not 1. Verksamhetens intäkter",
         "Not 2. Verksamhetens kostnader",
         "Not 3. Kortfristiga fordringar",
@@ -183,14 +202,24 @@ def test_an_association_with_none_of_it_has_the_five_notes():
     ]
 
 
-def test_the_audit_of_the_accounts_is_told_apart_only_where_the_books_do():
-    every = tables(booked(2024, financial_audit=50, audit=20), booked(2023, audit=60))
-    assert kronor(every, "note_audit") == {"financial_audit": 50, "audit": 20, "total": 70}
-    assert kronor(every, "note_audit", 1) == {"financial_audit": None, "audit": None, "total": 60}
+def test_financial_audit_is_shown_separately_only_when_booked_separately():
+    all_tables = build_tables(
+        build_outcome(2024, financial_audit=50, audit=20), build_outcome(2023, audit=60)
+    )
+    assert read_kronor_column(all_tables, "note_audit") == {
+        "financial_audit": 50,
+        "audit": 20,
+        "total": 70,
+    }
+    assert read_kronor_column(all_tables, "note_audit", 1) == {
+        "financial_audit": None,
+        "audit": None,
+        "total": 60,
+    }
 
 
 def test_a_part_of_a_year_has_no_notes_on_audit_or_cash_flow():
-    part = booked(2024, month=8, audit=5, depreciation=3)
+    part = build_outcome(2024, month=8, audit=5, depreciation=3)
     keys = {note.key for note in notes.build_notes(accounts.Books(part, LAST, LINES))}
     assert keys & {"note_audit", "note_non_cash", "note_depreciation"} == {"note_depreciation"}
 
@@ -199,7 +228,9 @@ def test_rule_add_stops_any_wrong_amount_in_the_new_tables():
     new_tables = [table for table in TABLES if table.key.startswith(("note_", "balance_req"))]
     names = [f"{table.key}.{row.key}" for table in new_tables for row in table.rows]
     unnoticed = [
-        name for name in names if not checks.check_sums(put_in(TABLES, {(name, 0): 410_000}))
+        name
+        for name in names
+        if not checks.check_sums(override_cells(TABLES, {(name, 0): 410_000}))
     ]
     assert unnoticed == ["note_provisions.pensions"]  # a "varav" is no term of a sum
 
@@ -210,9 +241,9 @@ def test_a_line_and_its_section_lead_to_different_accounts():
     assert cells.at("note_fin_income.total").href == "/bokforing/2024/rader/fin_income"
 
 
-def five_note_tables(every):
+def five_note_tables(all_tables):
     """Return the tables that the first two releases froze."""
-    return [table for table in every if table.key[-1].isdigit() or table.key in OLD_STATEMENTS]
+    return [table for table in all_tables if table.key[-1].isdigit() or table.key in OLD_STATEMENTS]
 
 
 OLD_STATEMENTS = {
@@ -226,10 +257,12 @@ OLD_STATEMENTS = {
 
 
 def test_rule_last_compares_with_a_report_that_was_signed_with_five_notes():
-    next_year = tables(booked(2025, cash=1), NOW)
+    next_year = build_tables(build_outcome(2025, cash=1), NOW)
     signed = five_note_tables(TABLES)
     assert [*checks.check_against_signed(next_year, signed, 2025)] == []
-    other = put_in(signed, {("income_statement.fin_cost", 0): -9, ("note_4.suppliers", 0): 9})
+    other = override_cells(
+        signed, {("income_statement.fin_cost", 0): -9, ("note_4.suppliers", 0): 9}
+    )
     assert [
         fault.key.split(":")[1] for fault in checks.check_against_signed(next_year, other, 2025)
     ] == [
@@ -239,8 +272,10 @@ def test_rule_last_compares_with_a_report_that_was_signed_with_five_notes():
 
 
 def test_rule_last_notices_a_gain_that_is_no_longer_unrealised():
-    signed = put_in(TABLES, {("balance_requirement.unrealised", 0): 0})
-    (fault,) = checks.check_against_signed(tables(booked(2025, cash=1), NOW), signed, 2025)
+    signed = override_cells(TABLES, {("balance_requirement.unrealised", 0): 0})
+    (fault,) = checks.check_against_signed(
+        build_tables(build_outcome(2025, cash=1), NOW), signed, 2025
+    )
     assert fault.key == f"LAST:balance_requirement.unrealised:{-300_000 * KR}"
 
 
@@ -250,9 +285,9 @@ def test_newer_tables_are_no_change_to_a_frozen_document():
 
 
 def test_last_years_cash_flow_begins_where_the_year_before_ended():
-    earlier = booked(2022, **OPENING | {"cash": 2_467_600})
+    earlier = build_outcome(2022, **OPENING | {"cash": 2_467_600})
     flows = [accounts.build_cash_flow(accounts.Books(NOW, LAST, LINES, earlier=earlier))]
-    assert kronor(flows, "cash_flow", 1)["operating"] == 32_400
+    assert read_kronor_column(flows, "cash_flow", 1)["operating"] == 32_400
     assert flows[0].remark == ""
 
 
@@ -265,10 +300,14 @@ def test_tkr_are_rounded_from_ore_in_one_step(ore, tkr):
 
 def test_tables_in_tkr_keep_their_ore():
     converted = [*map(thousands.convert_exhibit, TABLES)]
-    assert printed(converted, "balance_requirement.total") == ["−264", "32"]
+    assert get_row_texts(converted, "balance_requirement.total") == ["−264", "32"]
     assert {table.columns[0] for table in converted} == {"Belopp i tkr"}
     assert snapshots.hash_figures(converted) == snapshots.hash_figures(TABLES)
-    assert [*checks.check_against_signed(tables(booked(2025, cash=1), NOW), converted, 2025)] == []
+    assert [
+        *checks.check_against_signed(
+            build_tables(build_outcome(2025, cash=1), NOW), converted, 2025
+        )
+    ] == []
 
 
 def test_a_workbook_in_tkr_holds_thousands():
@@ -282,7 +321,9 @@ def test_a_workbook_in_tkr_holds_thousands():
 @pytest.mark.parametrize(("ore", "remark"), [(140_040, thousands.ROUNDING_NOTE), (110_040, "")])
 def test_the_remark_on_rounding_follows_the_unit(ore, remark):
     posts = (AccountPost("1", "", LINES[line], ore) for line in ("rent", "staff"))
-    note = checks.add_rounding_note(checks.Cells(tables(booked(2024, *posts))).tables["note_2"])
+    note = checks.add_rounding_note(
+        checks.Cells(build_tables(build_outcome(2024, *posts))).tables["note_2"]
+    )
     assert note.remark == checks.ROUNDING_NOTE
     assert thousands.convert_exhibit(note).remark == remark
 
@@ -296,6 +337,6 @@ def test_a_unit_in_the_caption_is_changed_and_counts_are_left_alone():
         "Budget 2025, tkr",
         thousands.ROUNDING_NOTE,
     )
-    assert printed([chart.table], "budget.a") == ["1", "1 400"]
+    assert get_row_texts([chart.table], "budget.a") == ["1", "1 400"]
     counts = Table("counts", "Deltagare", ("Insats", "Antal"), (Row("a", "A", money.cells[1:]),))
     assert thousands.convert_exhibit(counts) == counts

@@ -18,7 +18,14 @@ from app.finance.books.queries import compute_book_outcome
 from app.finance.statements.domain import checks
 from app.funding.figures.domain.exhibits import Unit
 from app.funding.ledger.domain.activities import build_project_activity
-from tests.factories.statements import KR, LINES, expected, plain, put_in, tables
+from tests.factories.statements import (
+    KR,
+    LINES,
+    build_expected,
+    build_tables,
+    override_cells,
+    replace_nbsp,
+)
 
 DATA = Path(__file__).parents[3] / "data" / "books"
 REPORTS = json.loads((DATA / "printed.json").read_text(encoding="utf-8"))
@@ -109,9 +116,9 @@ WRONG = [
 
 
 @cache
-def computed(year):
+def compute_tables(year):
     name, dimension = FILES[year]
-    places = (one.split() for one in PLACES[year].split(", "))
+    places = (placement_text.split() for placement_text in PLACES[year].split(", "))
     book = Book(
         content=sie.parse_sie((DATA / name).read_bytes()).to_json(),
         ends_on=date(year, 12, 31),
@@ -128,79 +135,93 @@ def computed(year):
     )
     years = [
         KeyFigures(
-            one.year,
-            one.total(StatementSection.INCOME),
-            one.total(StatementSection.COST),
-            one.result,
-            one.equity,
-            one.assets,
+            book_outcome.year,
+            book_outcome.total(StatementSection.INCOME),
+            book_outcome.total(StatementSection.COST),
+            book_outcome.result,
+            book_outcome.equity,
+            book_outcome.assets,
             0,
             True,
         )
-        for one in both
+        for book_outcome in both
     ]
     years += [
-        KeyFigures(one, *(kronor * KR for kronor in TYPED[one]), 0) for one in TYPED if one < year
+        KeyFigures(typed_year, *(kronor * KR for kronor in TYPED[typed_year]), 0)
+        for typed_year in TYPED
+        if typed_year < year
     ]
-    budget = expected(f"Budget {year}", BUDGETS[year])
-    return tables(*both, budget=budget, years=years)
+    budget = build_expected(f"Budget {year}", BUDGETS[year])
+    return build_tables(*both, budget=budget, years=years)
 
 
-def in_print(year):
+def read_printed_cells(year):
     rows = REPORTS[str(year)]["printed"].items()
-    return {(name, at): one for name, own in rows for at, one in enumerate(own) if one is not None}
-
-
-def ours(year):
     return {
-        (f"{table.key}.{row.key}", at): whole_kronor(one.value)
-        if one.unit is Unit.ORE
-        else one.value
-        for table in computed(year)
+        (name, column): amount
+        for name, printed_row in rows
+        for column, amount in enumerate(printed_row)
+        if amount is not None
+    }
+
+
+def compute_cells(year):
+    return {
+        (f"{table.key}.{row.key}", column): whole_kronor(cell.value)
+        if cell.unit is Unit.ORE
+        else cell.value
+        for table in compute_tables(year)
         for row in table.rows
-        for at, one in enumerate(row.cells)
+        for column, cell in enumerate(row.cells)
     }
 
 
 @pytest.mark.parametrize("year", FILES)
 def test_the_books_give_the_printed_tables_but_for_the_misprints(year):
-    given = ours(year)
-    off = {cell: abs(given[cell] - one) for cell, one in in_print(year).items()}
-    assert len(off) > 90
-    assert {cell for cell, by in off.items() if by > 1} == {w[1:] for w in WRONG if w[0] == year}
-    assert {cell for cell, by in off.items() if by == 1} == ROUNDED[year]
+    computed_cells = compute_cells(year)
+    differences = {
+        cell: abs(computed_cells[cell] - printed_amount)
+        for cell, printed_amount in read_printed_cells(year).items()
+    }
+    assert len(differences) > 90
+    assert {cell for cell, difference in differences.items() if difference > 1} == {
+        w[1:] for w in WRONG if w[0] == year
+    }
+    assert {cell for cell, difference in differences.items() if difference == 1} == ROUNDED[year]
 
 
 @pytest.mark.parametrize("year", FILES)
 def test_rule_add_passes_whole_kronor_in_silence(year):
-    assert checks.check_sums(computed(year)) == []
-    rounded = ours(year) | {cell: in_print(year)[cell] for cell in ROUNDED[year]}
-    known = {cell: one for cell, one in rounded.items() if one is not None}
-    assert checks.check_sums(put_in(computed(year), known)) == []
+    assert checks.check_sums(compute_tables(year)) == []
+    rounded = compute_cells(year) | {cell: read_printed_cells(year)[cell] for cell in ROUNDED[year]}
+    filled_cells = {cell: amount for cell, amount in rounded.items() if amount is not None}
+    assert checks.check_sums(override_cells(compute_tables(year), filled_cells)) == []
 
 
 @pytest.mark.parametrize(("year", "name", "place"), WRONG)
 def test_rule_add_stops_each_misprint_by_itself(year, name, place):
-    wrong = put_in(computed(year), {(name, place): in_print(year)[name, place]})
+    wrong = override_cells(
+        compute_tables(year), {(name, place): read_printed_cells(year)[name, place]}
+    )
     label = checks.Cells(wrong).at(name, place).label
-    assert any(one.stops and f"”{label}”" in one.text for one in checks.check_sums(wrong))
+    assert any(fault.stops and f"”{label}”" in fault.text for fault in checks.check_sums(wrong))
 
 
 @pytest.mark.parametrize("year", FILES)
 def test_rule_add_finds_every_known_fault_of_the_print_with_its_difference(year):
-    found = checks.check_sums(put_in(computed(year), in_print(year)))
-    told = [abs(int(one.key.rpartition(":")[2])) for one in found if one.stops]
+    faults = checks.check_sums(override_cells(compute_tables(year), read_printed_cells(year)))
+    differences = [abs(int(fault.key.rpartition(":")[2])) for fault in faults if fault.stops]
     missed = [
-        what
-        for what, kronor in REPORTS[str(year)]["faults"].items()
-        if not any(abs(ore - kronor * KR) <= 2 * KR for ore in told)
+        description
+        for description, kronor in REPORTS[str(year)]["faults"].items()
+        if not any(abs(ore - kronor * KR) <= 2 * KR for ore in differences)
     ]
     assert missed == []
 
 
 def test_a_fault_names_both_cells_and_the_difference():
-    wrong = put_in(computed(2024), {("balance_sheet.result", 0): -423_486})
-    assert plain(checks.check_sums(wrong)[-1].text) == (
+    wrong = override_cells(compute_tables(2024), {("balance_sheet.result", 0): -423_486})
+    assert replace_nbsp(checks.check_sums(wrong)[-1].text) == (
         "”Årets resultat” (Resultaträkning, 2024) är 423 486 kr, men ”Årets resultat” "
         "(Balansräkning, 2024-12-31) är −423 486 kr. Skillnaden är 846 972 kr."
     )

@@ -39,16 +39,18 @@ from tests.factories.statements import (
     KR,
     LINES,
     NAMES,
-    booked,
+    build_initiative_post,
+    build_outcome,
+    build_tables,
+    get_row_texts,
     initiative,
-    on_initiative,
-    plain,
-    printed,
-    tables,
+    replace_nbsp,
 )
 
-LAST = booked(2023, state=900, rent=800, cash=500)
-NOW = booked(2024, on_initiative(1, 600), state=1000, rent=100, cash=900, suppliers=100)
+LAST = build_outcome(2023, state=900, rent=800, cash=500)
+NOW = build_outcome(
+    2024, build_initiative_post(1, 600), state=1000, rent=100, cash=900, suppliers=100
+)
 ACTIVITIES = {
     "Växthuset": initiative(1),
     "Samkraft": initiative(2),
@@ -58,72 +60,72 @@ ACTIVITIES = {
 
 def expected(heading, **named):
     kronor = {("individual", ACTIVITIES[name]): value for name, value in named.items()}
-    return statements.expected(heading, {"state": 1000, **kronor})
+    return statements.build_expected(heading, {"state": 1000, **kronor})
 
 
-def texts(faults):
-    return [plain(one.text) for one in faults]
+def list_fault_texts(faults):
+    return [replace_nbsp(fault.text) for fault in faults]
 
 
-def values(found):
-    return {one.name: one.value and plain(one.value) for one in found}
+def map_field_values(document_fields):
+    return {field.name: field.value and replace_nbsp(field.value) for field in document_fields}
 
 
-def test_what_is_owned_and_borrowed_stands_in_cash_flow_and_investments():
-    before = booked(2023, fixed_assets=100, cash=500, provisions=10)
-    now = booked(
+def test_assets_and_loans_appear_in_cash_flow_and_investments():
+    before = build_outcome(2023, fixed_assets=100, cash=500, provisions=10)
+    now = build_outcome(
         2024, state=1000, depreciation=30, fixed_assets=270, cash=1470, provisions=30, long_debt=50
     )
-    made = tables(now, before)
+    all_tables = build_tables(now, before)
     rows = ("non_cash", "investing", "financing", "direct", "change")
-    assert [printed(made, f"cash_flow.{row}")[0] for row in rows] == [
+    assert [get_row_texts(all_tables, f"cash_flow.{row}")[0] for row in rows] == [
         "50",
         "−200",
         "50",
         "100",
         "970",
     ]
-    assert printed(made, "investments.invested") == ["200", "–"]
-    assert printed(made, "note_5.direct") == ["100", "0"]
-    assert checks.check_sums(made) == []
+    assert get_row_texts(all_tables, "investments.invested") == ["200", "–"]
+    assert get_row_texts(all_tables, "note_5.direct") == ["100", "0"]
+    assert checks.check_sums(all_tables) == []
 
 
 def test_without_investments_there_is_one_sentence():
-    said = accounts.build_investments(accounts.Books(NOW, None, LINES))
-    assert said == "Förbundet har inte gjort några investeringar under 2024."
+    sentence = accounts.build_investments(accounts.Books(NOW, None, LINES))
+    assert sentence == "Förbundet har inte gjort några investeringar under 2024."
 
 
 def test_a_first_year_has_dashes_for_last_year_and_says_what_cannot_be_counted():
-    made = tables(NOW)
-    assert printed(made, "income_statement.result") == ["300", "–"]
-    assert printed(made, "costs.initiative-1") == ["600", "–"]
-    assert "ingående balanser saknas" in checks.Cells(made).tables["cash_flow"].remark
-    assert checks.check_sums(made) == []
+    all_tables = build_tables(NOW)
+    assert get_row_texts(all_tables, "income_statement.result") == ["300", "–"]
+    assert get_row_texts(all_tables, "costs.initiative-1") == ["600", "–"]
+    assert "ingående balanser saknas" in checks.Cells(all_tables).tables["cash_flow"].remark
+    assert checks.check_sums(all_tables) == []
 
 
 def test_a_part_of_a_year_is_set_against_the_budget_by_its_forecast():
-    part = booked(2024, on_initiative(1, 300), month=8, state=500, cash=700)
+    part = build_outcome(2024, build_initiative_post(1, 300), month=8, state=500, cash=700)
     budget, forecast = (
         expected("Budget 2024", Växthuset=650, Ny=50),
         expected("Prognos 2024", Växthuset=690),
     )
-    made = tables(part, LAST, budget=budget, forecast=forecast)
-    assert made[0].columns[1:] == (
+    all_tables = build_tables(part, LAST, budget=budget, forecast=forecast)
+    assert all_tables[0].columns[1:] == (
         "Utfall jan–aug 2024",
         "Budget 2024",
         "Prognos 2024",
         "Avvikelse",
         "Utfall 2023",
     )
-    assert printed(made, "operating.result") == ["200", "300", "310", "10", "100"]
-    assert printed(made, "costs.initiative-1") == ["300", "650", "690", "−40", "0"]
-    assert printed(made, "costs.named-ny") == ["0", "50", "0", "50", "0"]
-    assert printed(made, "costs.initiative-2") == []
-    assert checks.check_sums(made) == []
+    assert get_row_texts(all_tables, "operating.result") == ["200", "300", "310", "10", "100"]
+    assert get_row_texts(all_tables, "costs.initiative-1") == ["300", "650", "690", "−40", "0"]
+    assert get_row_texts(all_tables, "costs.named-ny") == ["0", "50", "0", "50", "0"]
+    assert get_row_texts(all_tables, "costs.initiative-2") == []
+    assert checks.check_sums(all_tables) == []
 
 
 def test_amounts_lead_to_their_accounts():
-    cells = checks.Cells(tables(NOW, LAST))
+    cells = checks.Cells(build_tables(NOW, LAST))
     assert cells.at("note_2.rent", 1).href == "/bokforing/2023/rader/rent"
     assert cells.at("income_statement.cost").href == "/bokforing/2024/rader/cost"
     assert cells.at("costs.initiative-1").href == "/bokforing/2024/insatser/1"
@@ -131,8 +133,8 @@ def test_amounts_lead_to_their_accounts():
 
 
 def test_rule_add_stops_a_year_that_begins_with_other_cash_than_the_last_ended_with():
-    now = booked(2024, state=1000, cash=1400, opening=booked(2023, cash=400))
-    assert texts(checks.check_sums(tables(now, LAST)))[0] == (
+    now = build_outcome(2024, state=1000, cash=1400, opening=build_outcome(2023, cash=400))
+    assert list_fault_texts(checks.check_sums(build_tables(now, LAST)))[0] == (
         "”Likvida medel vid årets början” (Kassaflödesanalys, 2024) är 400 kr, men "
         "”Kassa och bank” (Balansräkning, 2023-12-31) är 500 kr. Skillnaden är 100 kr."
     )
@@ -144,19 +146,19 @@ def test_typed_equity_that_does_not_follow_from_the_year_before_is_a_warning():
     (fault,) = checks.check_sums([table])
     assert table.columns[1:] == ("2022", "2021")
     assert (fault.stops, fault.href) == (False, "/bokforing/nyckeltal")
-    assert plain(fault.text).endswith("blir 450 kr. Skillnaden är 50 kr.")
+    assert replace_nbsp(fault.text).endswith("blir 450 kr. Skillnaden är 50 kr.")
 
 
-def test_rule_last_tells_each_change_from_the_signed_report_once():
-    signed = tables(booked(2023, state=900, audit=40, rent=760, cash=500))
-    assert texts(checks.check_against_signed(tables(NOW, LAST), signed, 2024)) == [
+def test_rule_last_reports_each_change_from_signed_report_once():
+    signed = build_tables(build_outcome(2023, state=900, audit=40, rent=760, cash=500))
+    assert list_fault_texts(checks.check_against_signed(build_tables(NOW, LAST), signed, 2024)) == [
         f"”{row}” (Not 2. Verksamhetens kostnader, 2023) är nu {now} kr, men i den undertecknade "
         f"årsredovisningen för 2023 står {then} kr. Skillnaden är 40 kr."
         for row, now, then in (("Lokalhyra", 800, 760), ("Revisionsarvoden", 0, 40))
     ]
-    assert not [*checks.check_against_signed(tables(NOW, LAST), tables(LAST), 2024)]
-    assert not [*checks.check_against_signed(tables(NOW, LAST), [], 2024)]
-    assert not [*checks.check_against_signed(tables(NOW), signed, 2024)]
+    assert not [*checks.check_against_signed(build_tables(NOW, LAST), build_tables(LAST), 2024)]
+    assert not [*checks.check_against_signed(build_tables(NOW, LAST), [], 2024)]
+    assert not [*checks.check_against_signed(build_tables(NOW), signed, 2024)]
 
 
 def test_rule_paid_sets_what_is_paid_against_what_is_booked():
@@ -165,7 +167,7 @@ def test_rule_paid_sets_what_is_paid_against_what_is_booked():
         return [*checks.check_initiatives_booked(reconcile(books, paid))]
 
     assert not faults(NOW, {1: 600 * KR + 40, 2: 0})
-    assert texts(faults(NOW, {1: 600 * KR, 2: 75 * KR})) == [
+    assert list_fault_texts(faults(NOW, {1: 600 * KR, 2: 75 * KR})) == [
         "Samkraft: 0 kr är bokfört, men 75 kr är utbetalt för 2024. Skillnaden är 75 kr."
     ]
     assert [fault.key for fault in faults(LAST, {1: KR, 2: KR})] == ["PAID:all:200"]
@@ -181,25 +183,25 @@ def test_rule_books_and_rule_place_name_the_accounts():
 
 
 def test_rule_eq_points_out_equity_over_its_share_of_the_contributions():
-    made = tables(NOW, LAST)
-    assert not [*checks.check_equity_limit(made, 80)]
-    assert texts(checks.check_equity_limit(made, 20))[0].endswith(
+    all_tables = build_tables(NOW, LAST)
+    assert not [*checks.check_equity_limit(all_tables, 80)]
+    assert list_fault_texts(checks.check_equity_limit(all_tables, 20))[0].endswith(
         "600 kr över förbundets gräns på 20 %."
     )
-    assert not [*checks.check_equity_limit(tables(booked(2024, cash=5)), 20)]
+    assert not [*checks.check_equity_limit(build_tables(build_outcome(2024, cash=5)), 20)]
 
 
 def test_fields_say_what_the_tables_say():
-    made = tables(NOW, LAST, budget=expected("Budget 2024", Växthuset=650))
-    said = values(
+    all_tables = build_tables(NOW, LAST, budget=expected("Budget 2024", Växthuset=650))
+    field_values = map_field_values(
         [
-            *fields.build_book_fields(made),
-            *fields.build_annual_report_fields(made),
+            *fields.build_book_fields(all_tables),
+            *fields.build_annual_report_fields(all_tables),
             *fields.build_year_fields(2024),
         ]
     )
     assert (
-        said.items()
+        field_values.items()
         >= {
             "kostnader": "700 kr",
             "resultat.i_fjol": "100 kr",
@@ -210,17 +212,17 @@ def test_fields_say_what_the_tables_say():
             "ar.nasta": "2025",
         }.items()
     )
-    assert set(values(fields.build_book_fields([])).values()) == {None}
+    assert set(map_field_values(fields.build_book_fields([])).values()) == {None}
 
 
-def reported(women, men, *, said=("", "10 av 10, bland dem Åsa", 10, 10)):
+def build_participation(women, men, *, goal_result=("", "10 av 10, bland dem Åsa", 10, 10)):
     day = date(2024, 12, 31)
     counts = [
         FigureCount(Measure.NEW, day, day, women, Gender.WOMEN),
         FigureCount(Measure.NEW, day, day, men, Gender.MEN),
         FigureCount(Measure.ENDED, day, day, 10, Gender.WOMEN, "work"),
     ]
-    goals = [Goal("Fler i arbete", "Andel", "40 %", *said, GoalVerdict.REACHED, "")]
+    goals = [Goal("Fler i arbete", "Andel", "40 %", *goal_result, GoalVerdict.REACHED, "")]
     initiatives = [
         ReportedInitiative(1, "Växthuset", "", goals, True),
         ReportedInitiative(2, "Samkraft", "", (), False),
@@ -237,30 +239,38 @@ def reported(women, men, *, said=("", "10 av 10, bland dem Åsa", 10, 10)):
 
 
 def test_the_annex_has_participants_reasons_and_goals_and_names_who_has_not_reported():
-    parts = build_annex(reported(20, 8))
-    made = Statements(PaperKind.ANNUAL, 2024, {"initiatives": parts}).tables
+    parts = build_annex(build_participation(20, 8))
+    annex_tables = Statements(PaperKind.ANNUAL, 2024, {"initiatives": parts}).tables
     assert parts[0] == "Utan rapport för året: Samkraft."
-    assert printed(made, "participants.total") == ["28", "20", "8", "10", "10", "18"]
-    assert printed(made, "reasons.Arbete") == ["10"]
-    assert printed(made, "goals-1.goal-1") == ["Andel: 40 %", "10 av 10 (100 %)", "Uppnått"]
+    assert get_row_texts(annex_tables, "participants.total") == ["28", "20", "8", "10", "10", "18"]
+    assert get_row_texts(annex_tables, "reasons.Arbete") == ["10"]
+    assert get_row_texts(annex_tables, "goals-1.goal-1") == [
+        "Andel: 40 %",
+        "10 av 10 (100 %)",
+        "Uppnått",
+    ]
     assert (
-        values(fields.build_participation_fields(reported(20, 8)))["andel.kvinnor"]
+        map_field_values(fields.build_participation_fields(build_participation(20, 8)))[
+            "andel.kvinnor"
+        ]
         == "20 av 28 deltagare (71 %)"
     )
 
 
 def test_rule_small_holds_in_the_annex_and_in_the_fields():
-    made = Statements(PaperKind.ANNUAL, 2024, {"initiatives": build_annex(reported(20, 3))}).tables
-    assert printed(made, "participants.total")[:3] == ["23", "dolt", "dolt"]
-    assert checks.Cells(made).value("participants.total", 2) is None
-    said = values(fields.build_participation_fields(reported(20, 3)))
-    assert [said[name] for name in ("deltagare.kvinnor", "deltagare.man", "andel.man")] == [
+    annex_tables = Statements(
+        PaperKind.ANNUAL, 2024, {"initiatives": build_annex(build_participation(20, 3))}
+    ).tables
+    assert get_row_texts(annex_tables, "participants.total")[:3] == ["23", "dolt", "dolt"]
+    assert checks.Cells(annex_tables).value("participants.total", 2) is None
+    field_values = map_field_values(fields.build_participation_fields(build_participation(20, 3)))
+    assert [field_values[name] for name in ("deltagare.kvinnor", "deltagare.man", "andel.man")] == [
         None
     ] * 3
 
 
 @pytest.mark.parametrize(
-    ("men", "said", "shown"),
+    ("men", "goal_result", "expected"),
     [
         (8, ("work", "10 av 10 avslutade (100 %)", 10, 10), "10 av 10 avslutade (100 %)"),
         (3, ("work", "10 av 10 avslutade (100 %)", 10, 10), "dolt"),
@@ -270,87 +280,113 @@ def test_rule_small_holds_in_the_annex_and_in_the_fields():
         (8, ("", "Åsa har fått arbete", None, None), "–"),
     ],
 )
-def test_rule_small_no_goal_gives_away_what_the_table_hides(men, said, shown):
-    assert printed(build_annex(reported(20, men, said=said))[-1:], "goals-1.goal-1")[1] == shown
+def test_rule_small_no_goal_gives_away_what_the_table_hides(men, goal_result, expected):
+    assert (
+        get_row_texts(
+            build_annex(build_participation(20, men, goal_result=goal_result))[-1:],
+            "goals-1.goal-1",
+        )[1]
+        == expected
+    )
 
 
 @pytest.mark.parametrize(
     "row",
     [
-        *(f"operating.{one}" for one in ("initiatives", "administration", "fees", "other_income")),
-        *(f"cash_flow.{one}" for one in ("receivables_change", "liabilities_change", "financing")),
+        *(
+            f"operating.{row_key}"
+            for row_key in ("initiatives", "administration", "fees", "other_income")
+        ),
+        *(
+            f"cash_flow.{row_key}"
+            for row_key in ("receivables_change", "liabilities_change", "financing")
+        ),
         *("costs.total", "balance_sheet.equity", "note_5.total", "operating.equity"),
     ],
 )
 def test_an_amount_that_is_no_line_leads_to_accounts_whose_sum_it_is(row):
     more = {"other_income": 7, "depreciation": 3, "other_receivables": 40, "long_debt": 9}
     more |= {"administration": 11}
-    now = booked(2024, on_initiative(1, 600), state=1000, rent=100, suppliers=100, **more)
-    cell = checks.Cells(tables(now, LAST)).at(row)
+    now = build_outcome(
+        2024, build_initiative_post(1, 600), state=1000, rent=100, suppliers=100, **more
+    )
+    cell = checks.Cells(build_tables(now, LAST)).at(row)
     amount = operations.AMOUNTS[cell.href.removeprefix("/aret/2024/bokslut/")]
-    shown = (
+    accounts_total = (
         operations.build_accounts_table(accounts.Books(now, LAST, LINES), amount)
         .rows[-1]
         .cells[-1]
         .value
     )
-    assert shown == (-cell.value if row == "costs.total" else cell.value)
+    assert accounts_total == (-cell.value if row == "costs.total" else cell.value)
 
 
 def test_the_assets_have_two_sums_only_when_they_differ():
     def sums(before):
-        made = map(accounts.drop_redundant_asset_sum, tables(booked(2024, cash=5), before))
-        return printed(made, "balance_sheet.current_assets")
+        all_tables = map(
+            accounts.drop_redundant_asset_sum, build_tables(build_outcome(2024, cash=5), before)
+        )
+        return get_row_texts(all_tables, "balance_sheet.current_assets")
 
-    assert (sums(LAST), sums(booked(2023, fixed_assets=100, cash=500))) == ([], ["5", "500"])
+    assert (sums(LAST), sums(build_outcome(2023, fixed_assets=100, cash=500))) == ([], ["5", "500"])
 
 
 def test_without_last_years_books_the_balances_are_those_that_the_year_began_with():
-    made = tables(booked(2024, state=100, cash=600, opening=booked(2023, cash=500)))
-    assert printed(made, "balance_sheet.equity") == ["600", "500"]
-    assert printed(made, "balance_sheet.result") == ["100", "–"]
-    assert checks.check_sums(made) == []
+    all_tables = build_tables(
+        build_outcome(2024, state=100, cash=600, opening=build_outcome(2023, cash=500))
+    )
+    assert get_row_texts(all_tables, "balance_sheet.equity") == ["600", "500"]
+    assert get_row_texts(all_tables, "balance_sheet.result") == ["100", "–"]
+    assert checks.check_sums(all_tables) == []
 
 
 def test_books_without_projects_do_not_say_that_an_initiative_cost_nothing():
-    made = tables(NOW, booked(2023, individual=450))
-    assert printed(made, "costs.initiative-1") == ["600", "–"]
-    assert printed(made, "costs.total") == ["600", "450"]
-    assert made[-1].remark == "Bokföringen för 2023 är inte uppdelad på insatser."
-    assert values(fields.build_book_fields(made))["insatser.med_kostnad"] == "1"
+    all_tables = build_tables(NOW, build_outcome(2023, individual=450))
+    assert get_row_texts(all_tables, "costs.initiative-1") == ["600", "–"]
+    assert get_row_texts(all_tables, "costs.total") == ["600", "450"]
+    assert all_tables[-1].remark == "Bokföringen för 2023 är inte uppdelad på insatser."
+    assert map_field_values(fields.build_book_fields(all_tables))["insatser.med_kostnad"] == "1"
 
 
 def test_costs_on_no_initiative_are_pointed_out_when_a_budgeted_one_has_none():
-    def said(**named):
+    def list_warnings(**named):
         now, budget = (
-            booked(2024, on_initiative(1, 600), individual=70),
+            build_outcome(2024, build_initiative_post(1, 600), individual=70),
             expected("Budget", **named),
         )
-        return texts(checks.check_unallocated_costs(tables(now, budget=budget), 2024))
+        return list_fault_texts(
+            checks.check_unallocated_costs(build_tables(now, budget=budget), 2024)
+        )
 
-    assert said(Växthuset=650) == []
-    assert "70 kr av" in said(Växthuset=650, Samkraft=80)[0]
-    assert "på Samkraft är ingenting bokfört" in said(Samkraft=80)[0]
+    assert list_warnings(Växthuset=650) == []
+    assert "70 kr av" in list_warnings(Växthuset=650, Samkraft=80)[0]
+    assert "på Samkraft är ingenting bokfört" in list_warnings(Samkraft=80)[0]
 
 
 def test_rule_paid_sets_the_decided_contributions_against_those_that_are_booked():
-    def said(books, kronor):
-        return texts(
+    def list_warnings(books, kronor):
+        return list_fault_texts(
             checks.check_contributions_booked(
                 books, [MemberShare(1, "FK", "", 0, kronor * KR, 0, "state")]
             )
         )
 
-    assert said(NOW, 1000) == said(booked(2024, contributions=400, state=600), 1000) == []
-    (told,) = said(NOW, 1200)
-    assert told.startswith("Bidrag från FK: 1 000 kr är bokfört, men 1 200 kr är beslutat för 2024")
-
-
-def test_the_chief_amounts_that_have_moved_since_the_freezing_are_told():
-    moved = checks.describe_changed_key_amounts(
-        tables(LAST), tables(booked(2023, state=900, rent=850, cash=500))
+    assert (
+        list_warnings(NOW, 1000)
+        == list_warnings(build_outcome(2024, contributions=400, state=600), 1000)
+        == []
     )
-    assert [*map(plain, moved)] == [
+    (warning,) = list_warnings(NOW, 1200)
+    assert warning.startswith(
+        "Bidrag från FK: 1 000 kr är bokfört, men 1 200 kr är beslutat för 2024"
+    )
+
+
+def test_main_amounts_changed_since_freezing_are_reported():
+    moved = checks.describe_changed_key_amounts(
+        build_tables(LAST), build_tables(build_outcome(2023, state=900, rent=850, cash=500))
+    )
+    assert [*map(replace_nbsp, moved)] == [
         "Verksamhetens kostnader: −800 kr i dokumentet, −850 kr i dag.",
         "Årets resultat: 100 kr i dokumentet, 50 kr i dag.",
     ]
@@ -359,14 +395,15 @@ def test_the_chief_amounts_that_have_moved_since_the_freezing_are_told():
 def test_an_initiative_that_has_not_reported_the_whole_year_is_pointed_out():
     both = [
         ReportedInitiative(1, "Bron", "Ingen rapport.", (), False, date(2024, 6, 30)),
-        *reported(20, 8).initiatives,
+        *build_participation(20, 8).initiatives,
     ]
-    found = replace(reported(20, 8), initiatives=both)
-    assert not [*list_incomplete_reports(found, date(2024, 6, 30))]
+    participation = replace(build_participation(20, 8), initiatives=both)
+    assert not [*list_incomplete_reports(participation, date(2024, 6, 30))]
     assert (
-        "tiden till den 31 augusti" in next(list_incomplete_reports(found, date(2024, 8, 31))).text
+        "tiden till den 31 augusti"
+        in next(list_incomplete_reports(participation, date(2024, 8, 31))).text
     )
-    (lack,) = list_incomplete_reports(found, date(2024, 12, 31))
+    (lack,) = list_incomplete_reports(participation, date(2024, 12, 31))
     assert (lack.text.startswith("Bron saknar godkänd rapport för hela 2024"), lack.stops) == (
         True,
         False,
@@ -375,8 +412,8 @@ def test_an_initiative_that_has_not_reported_the_whole_year_is_pointed_out():
 
 def test_a_table_says_when_its_kronor_are_rounded_apart():
     def remark(ore):
-        more = booked(2023, rent=1, audit=1)
-        costs = replace(more, posts=tuple(one._replace(ore=one.ore + ore) for one in more.posts))
+        more = build_outcome(2023, rent=1, audit=1)
+        costs = replace(more, posts=tuple(post._replace(ore=post.ore + ore) for post in more.posts))
         return checks.add_rounding_note(
             notes.build_notes(accounts.Books(costs, None, LINES))[1]
         ).remark
@@ -385,13 +422,13 @@ def test_a_table_says_when_its_kronor_are_rounded_apart():
 
 
 def test_a_part_of_a_year_has_the_same_part_of_the_last_beside_it():
-    part, same = booked(2024, month=8, state=500), booked(2023, month=8, state=450)
+    part, same = build_outcome(2024, month=8, state=500), build_outcome(2023, month=8, state=450)
     books = accounts.Books(part, LAST, LINES, same)
-    made = [accounts.build_income_statement(books), *notes.build_notes(books)]
-    assert made[0].columns[1:] == ("jan–aug 2024", "jan–aug 2023", "Helår 2023")
-    assert printed(made, "note_1.total") == ["500", "450", "900"]
-    assert made[3].columns[1:] == ("2024-08-31", "2023-12-31")
-    link = checks.Cells(made).at("note_1.state", 1).href
+    all_tables = [accounts.build_income_statement(books), *notes.build_notes(books)]
+    assert all_tables[0].columns[1:] == ("jan–aug 2024", "jan–aug 2023", "Helår 2023")
+    assert get_row_texts(all_tables, "note_1.total") == ["500", "450", "900"]
+    assert all_tables[3].columns[1:] == ("2024-08-31", "2023-12-31")
+    link = checks.Cells(all_tables).at("note_1.state", 1).href
     assert link == "/bokforing/2023/rader/state?till=2023-08-31"
 
 
@@ -401,37 +438,39 @@ def test_the_annex_has_last_years_participants_also_of_initiatives_that_ended_th
         key: [FigureCount(Measure.NEW, day, day, n, Gender.MEN)] for key, n in ((1, 9), (3, 6))
     }
     last = compute_participant_results(counts, merge_with_default_choices([]), year=2023, least=5)
-    made = build_annex(
-        replace(reported(20, 8), before=PreviousParticipation({**NAMES, 3: "Bron"}, last))
+    annex_tables = build_annex(
+        replace(
+            build_participation(20, 8), before=PreviousParticipation({**NAMES, 3: "Bron"}, last)
+        )
     )[1:2]
-    assert made[0].columns[-1] == "Deltagare 2023"
-    assert printed(made, "participants.initiative-3") == [*"––––––", "6"]
-    assert printed(made, "participants.total")[::6] == ["28", "15"]
+    assert annex_tables[0].columns[-1] == "Deltagare 2023"
+    assert get_row_texts(annex_tables, "participants.initiative-3") == [*"––––––", "6"]
+    assert get_row_texts(annex_tables, "participants.total")[::6] == ["28", "15"]
 
 
 def test_contributions_that_are_booked_together_leave_each_members_unknown():
-    made = tables(booked(2024, contributions=900), LAST)
-    assert printed(made, "note_1.state") == ["–", "900"]
+    all_tables = build_tables(build_outcome(2024, contributions=900), LAST)
+    assert get_row_texts(all_tables, "note_1.state") == ["–", "900"]
 
 
-def test_rule_last_tells_first_that_the_result_is_another():
-    signed = tables(booked(2023, state=900, rent=760, cash=540))
-    said = texts(checks.check_against_signed(tables(NOW, LAST), signed, 2024))
-    assert [one.partition(" (")[0] for one in said[:2]] == [
+def test_rule_last_reports_changed_result_first():
+    signed = build_tables(build_outcome(2023, state=900, rent=760, cash=540))
+    messages = list_fault_texts(checks.check_against_signed(build_tables(NOW, LAST), signed, 2024))
+    assert [message.partition(" (")[0] for message in messages[:2]] == [
         "”Årets resultat”",
         "”Summa eget kapital”",
     ]
 
 
-def test_costs_that_are_moved_between_lines_overtake_a_frozen_document_and_a_lost_sum_does_not():
-    frozen = Frozen("Årsredovisning 2023", "/", tuple(tables(LAST)))
+def test_moved_costs_make_frozen_document_stale_but_dropped_sum_does_not():
+    frozen = Frozen("Årsredovisning 2023", "/", tuple(build_tables(LAST)))
     assert not [
         *checks.check_frozen_is_current(
-            frozen, [*map(accounts.drop_redundant_asset_sum, tables(LAST))]
+            frozen, [*map(accounts.drop_redundant_asset_sum, build_tables(LAST))]
         )
     ]
     (fault,) = checks.check_frozen_is_current(
-        frozen, tables(booked(2023, state=900, audit=800, cash=500))
+        frozen, build_tables(build_outcome(2023, state=900, audit=800, cash=500))
     )
     assert fault.text.endswith("Det gäller Not 2. Verksamhetens kostnader.")
 
@@ -447,6 +486,6 @@ def test_books_that_do_not_begin_with_the_year_must_be_explained(starts_on, stop
 
 
 def test_negative_financial_income_is_pointed_out():
-    faults = checks.check_financial_signs(booked(2024, fin_income=-108, fin_cost=5))
+    faults = checks.check_financial_signs(build_outcome(2024, fin_income=-108, fin_cost=5))
 
     assert [fault.key for fault in faults] == ["PLACE:fin_income:-10800"]

@@ -66,8 +66,8 @@ def _budget(**amounts: int) -> ApplicationBudget:
 )
 def test_rule_agr_everything_that_does_not_add_up_is_named(changes, codes):
     """Rule AGR."""
-    found = check_terms(replace(WHOLE, **changes), granted=GRANTED, starts_on=STARTS)
-    assert [fault.code for fault in found] == codes
+    faults = check_terms(replace(WHOLE, **changes), granted=GRANTED, starts_on=STARTS)
+    assert [fault.code for fault in faults] == codes
 
 
 def test_the_usual_days_and_payments_fit():

@@ -27,7 +27,7 @@ FIRST, LATER = Signed(date(2017, 2, 27)), Signed(date(2018, 10, 1))
 HALFWAY, LAST = PlannedReport(date(2018, 8, 15)), PlannedReport(date(2019, 5, 30), final=True)
 
 
-def test_one_that_restates_takes_the_place_of_all_before_it():
+def test_restating_agreement_replaces_all_earlier_ones():
     instead = Signed(date(2018, 10, 1), restates=True)
     assert list_effective_agreements([FIRST, LATER]) == [FIRST, LATER]
     assert list_effective_agreements([FIRST, instead, LATER]) == [instead, LATER]

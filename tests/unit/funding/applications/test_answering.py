@@ -15,12 +15,12 @@ from app.funding.applications.domain.tailoring import TailoredForm, find_section
 from app.kernel.core.errors import format_reasons
 
 
-def read(key, given):
-    return parse_answers(find_section(TailoredForm(1), key), given)
+def parse_section(key, raw_answers):
+    return parse_answers(find_section(TailoredForm(1), key), raw_answers)
 
 
-def codes(key, given):
-    return [(fault.path, fault.code) for fault in read(key, given)[1]]
+def list_fault_codes(key, raw_answers):
+    return [(fault.path, fault.code) for fault in parse_section(key, raw_answers)[1]]
 
 
 @pytest.mark.parametrize("page", list_sections(TailoredForm(1)), ids=lambda page: page.key)
@@ -34,16 +34,16 @@ def test_nothing_is_required_while_writing(page):
 
 
 def test_numbers_get_their_usual_form_and_empty_answers_go_away():
-    kept, faults = read(
+    parsed, faults = parse_section(
         "organisation",
         {"name": " Medlefors ", "organisation_number": "8947018480", "plusgiro": "", "cfar": " "},
     )
 
-    assert (kept, faults) == ({"name": "Medlefors", "organisation_number": "894701-8480"}, ())
+    assert (parsed, faults) == ({"name": "Medlefors", "organisation_number": "894701-8480"}, ())
 
 
 @pytest.mark.parametrize(
-    ("key", "given", "path", "code"),
+    ("key", "raw_answers", "path", "code"),
     [
         (
             "organisation",
@@ -83,72 +83,74 @@ def test_numbers_get_their_usual_form_and_empty_answers_go_away():
         ("goals", {"goals": ["mål"]}, "goals", "not_rows"),
     ],
 )
-def test_a_bad_answer_is_refused_where_it_stands(key, given, path, code):
-    assert codes(key, given) == [((path,), f"application.{code}")]
+def test_invalid_answer_is_refused_at_its_path(key, raw_answers, path, code):
+    assert list_fault_codes(key, raw_answers) == [((path,), f"application.{code}")]
 
 
 def test_rule_f4_a_personnummer_in_any_free_text_is_refused_with_the_reason():
-    kept, faults = read("need", {"background": "Anna, 811228-9874, behöver stöd."})
+    parsed, faults = parse_section("need", {"background": "Anna, 811228-9874, behöver stöd."})
 
     assert [fault.code for fault in faults] == ["application.personal_number"]
     assert "811228-9874" in faults[0].text
     assert "offentlig handling" in faults[0].text
-    assert kept["background"].startswith("Anna")
+    assert parsed["background"].startswith("Anna")
 
 
 def test_rule_f6_a_personnummer_in_a_row_is_refused_at_its_place():
     rows = [{"goal": "Bättre hälsa"}, {"goal": "811228-9874 i arbete"}]
 
-    assert codes("goals", {"goals": rows}) == [
+    assert list_fault_codes("goals", {"goals": rows}) == [
         (("goals", 1, "goal"), "application.personal_number")
     ]
 
 
 def test_a_telephone_number_is_never_taken_for_a_personnummer():
-    assert read("organisation", {"telephone": "0701012340"})[1] == ()
+    assert parse_section("organisation", {"telephone": "0701012340"})[1] == ()
 
 
 def test_empty_rows_go_away_but_faults_count_them():
     rows = [{"goal": ""}, {}, {"goal": "Arbete", "colour": "blå"}]
 
-    kept, faults = read("goals", {"goals": rows})
+    parsed, faults = parse_section("goals", {"goals": rows})
 
-    assert kept == {"goals": [{"goal": "Arbete"}]}
+    assert parsed == {"goals": [{"goal": "Arbete"}]}
     assert [fault.path for fault in faults] == [("goals", 2, "colour")]
 
 
 def test_only_empty_rows_are_no_answer():
-    assert read("goals", {"goals": [{}, {"goal": " "}]}) == ({}, ())
+    assert parse_section("goals", {"goals": [{}, {"goal": " "}]}) == ({}, ())
 
 
 def test_one_row_too_many_is_refused_and_none_is_dropped():
     rows = [{"goal": f"Mål {n}"} for n in range(MAX_ROWS + 1)]
 
-    kept, faults = read("goals", {"goals": rows})
+    parsed, faults = parse_section("goals", {"goals": rows})
 
-    assert len(kept["goals"]) == MAX_ROWS + 1
+    assert len(parsed["goals"]) == MAX_ROWS + 1
     assert faults[0].path == ("goals",)
     assert "26 rader" in faults[0].text
-    assert codes("goals", {"goals": rows[:-1]}) == []
+    assert list_fault_codes("goals", {"goals": rows[:-1]}) == []
 
 
 def test_a_row_that_ends_before_it_starts_is_refused():
     row = {"activity": "Start", "starts_on": "2018-01-01", "ends_on": "2017-01-01"}
 
-    assert codes("activities", {"plan": [row]}) == [
+    assert list_fault_codes("activities", {"plan": [row]}) == [
         (("plan", 0, "ends_on"), "application.ends_before_start")
     ]
 
 
 def test_a_municipality_is_named_once():
-    kept, _ = read("initiative", {"municipalities": ["Norsjö", "", "Skellefteå", "Norsjö"]})
+    parsed, _ = parse_section(
+        "initiative", {"municipalities": ["Norsjö", "", "Skellefteå", "Norsjö"]}
+    )
 
-    assert kept == {"municipalities": ["Norsjö", "Skellefteå"]}
-    assert read("initiative", {"municipalities": [""]})[0] == {}
+    assert parsed == {"municipalities": ["Norsjö", "Skellefteå"]}
+    assert parse_section("initiative", {"municipalities": [""]})[0] == {}
 
 
-def test_the_refusal_carries_a_sentence_for_every_place():
-    _, faults = read("organisation", {"bankgiro": "1", "cfar": "2"})
+def test_refusal_has_error_message_for_every_fault():
+    _, faults = parse_section("organisation", {"bankgiro": "1", "cfar": "2"})
 
     assert format_reasons(AnswersRefused(faults)) == [fault.text for fault in faults]
 
@@ -158,12 +160,15 @@ def budget(**changes):
 
 
 def test_the_budget_of_vagen_vidare_adds_up_and_round_trips():
-    kept, _ = read("budget", VAGEN_VIDARE["budget"])
-    found = read_budget(kept)
+    parsed, _ = parse_section("budget", VAGEN_VIDARE["budget"])
+    parsed_budget = read_budget(parsed)
 
-    assert (found.total_cost, found.total_financing) == (1_424_373_400, 1_424_373_400)
-    assert found.total_applied == 60_000_000
-    assert serialize_budget(found) == kept
+    assert (parsed_budget.total_cost, parsed_budget.total_financing) == (
+        1_424_373_400,
+        1_424_373_400,
+    )
+    assert parsed_budget.total_applied == 60_000_000
+    assert serialize_budget(parsed_budget) == parsed
 
 
 @pytest.mark.parametrize(
@@ -227,12 +232,12 @@ def test_the_budget_of_vagen_vidare_adds_up_and_round_trips():
         ({"applied": {"2017": "mycket"}}, ("applied", 0, "ore"), "not_money"),
     ],
 )
-def test_a_bad_budget_is_refused_where_it_stands(changes, path, code):
-    assert (path, f"application.{code}") in codes("budget", budget(**changes))
+def test_invalid_budget_is_refused_at_its_path(changes, path, code):
+    assert (path, f"application.{code}") in list_fault_codes("budget", budget(**changes))
 
 
 def test_empty_rows_of_the_budget_go_away():
-    kept, faults = read(
+    parsed, faults = parse_section(
         "budget",
         {
             "periods": ["2027", ""],
@@ -243,7 +248,7 @@ def test_empty_rows_of_the_budget_go_away():
     )
 
     assert faults == ()
-    assert kept == {"periods": ["2027"], "costs": [], "financing": [], "applied": {"2027": 5}}
+    assert parsed == {"periods": ["2027"], "costs": [], "financing": [], "applied": {"2027": 5}}
 
 
 def mappings(names, values):
@@ -262,33 +267,38 @@ ANYTHING = st.recursive(
 @pytest.mark.parametrize("page", list_sections(TailoredForm(1)), ids=lambda page: page.key)
 @given(st.data())
 @settings(max_examples=25)
-def test_whatever_comes_is_kept_or_refused_and_what_is_kept_stays_the_same(page, data):
+def test_any_input_is_parsed_or_refused_and_parsing_is_idempotent(page, data):
     names = [field.name for field in page.fields] or ["periods", "costs", "financing", "applied"]
-    given = data.draw(mappings(names, ANYTHING))
+    raw_answers = data.draw(mappings(names, ANYTHING))
 
-    kept, faults = parse_answers(page, given)
+    parsed, faults = parse_answers(page, raw_answers)
 
     assert all(fault.text for fault in faults)
     if not faults:
-        assert parse_answers(page, kept) == (kept, ())
+        assert parse_answers(page, parsed) == (parsed, ())
 
 
 @given(mappings(["costs", "periods", "financing", "applied"], st.none()))
 def test_a_budget_of_nothing_is_empty(given):
-    kept, faults = read("budget", given)
+    parsed, faults = parse_section("budget", given)
 
     assert faults == ()
-    assert not any(kept.values())
+    assert not any(parsed.values())
 
 
-@pytest.mark.parametrize(("value", "kept", "faults"), [(5, 5, 0), ("5", None, 1), (None, None, 0)])
-def test_an_amount_in_euro_is_whole(value, kept, faults):
-    found = AnswerErrorList()
+@pytest.mark.parametrize(
+    ("value", "expected", "faults"), [(5, 5, 0), ("5", None, 1), (None, None, 0)]
+)
+def test_an_amount_in_euro_is_whole(value, expected, faults):
+    collected_faults = AnswerErrorList()
 
-    assert parse_answer(Field("euro", "Belopp", FieldType.EURO), value, ("euro",), found) == kept
-    assert len(found) == faults
+    assert (
+        parse_answer(Field("euro", "Belopp", FieldType.EURO), value, ("euro",), collected_faults)
+        == expected
+    )
+    assert len(collected_faults) == faults
 
 
 def test_an_address_that_cannot_be_read_says_why():
-    _, (fault,) = read("organisation", {"email": "anna@x.example; bo@x.example"})
+    _, (fault,) = parse_section("organisation", {"email": "anna@x.example; bo@x.example"})
     assert fault.text.startswith("Fältet innehåller flera adresser")

@@ -32,16 +32,18 @@ BEFORE = Grant("Älvby kommun", "222000-1933", date(2017, 4, 3), date(2018, 12, 
 PLAN = (PlannedPayment(date(2017, 4, 3), 30_000), PlannedPayment(date(2018, 9, 1), 70_000))
 
 
-def lacks(topic, paid=None, **typed) -> list[str]:
+def list_problems(topic, paid=None, **answers) -> list[str]:
     change = Change(Topic(topic), BEFORE)
-    days = {name: typed.pop(name) for name in ("starts_on", "ends_on") if name in typed}
-    amounts = changes.build_initial_amounts(change) | typed if change.has_amounts else {}
-    content = {"change": days, "amounts": amounts, "organisation": typed}
-    return [" ".join(one.text.split()) for one in changes.check_change(change, content, paid or {})]
+    days = {name: answers.pop(name) for name in ("starts_on", "ends_on") if name in answers}
+    amounts = changes.build_initial_amounts(change) | answers if change.has_amounts else {}
+    content = {"change": days, "amounts": amounts, "organisation": answers}
+    return [
+        " ".join(lack.text.split()) for lack in changes.check_change(change, content, paid or {})
+    ]
 
 
 @pytest.mark.parametrize(
-    ("topic", "typed", "told"),
+    ("topic", "answers", "error"),
     [
         ("time", {"ends_on": "2018-12-31"}, "slutdatum efter 2018-12-31"),
         ("time", {"ends_on": "2016-12-31"}, "ligger före startdatumet"),
@@ -65,17 +67,20 @@ def lacks(topic, paid=None, **typed) -> list[str]:
         ),
     ],
 )
-def test_a_change_has_to_be_what_it_is_called(topic, typed, told):
-    assert told in lacks(topic, **typed)[0]
+def test_change_must_match_its_topic(topic, answers, error):
+    assert error in list_problems(topic, **answers)[0]
 
 
 def test_rule_change_what_is_paid_is_not_taken_away():
     """Rule CHANGE."""
     paid = {("Resor", 2018): 5_000}
     early = {"ends_on": "2017-12-31", "ore_2018_1": 0}
-    assert lacks("end", paid, ore_2018_2=5_000, **early) == []
-    for (told,) in (lacks("end", paid, ore_2018_2=4_999, **early), lacks("cancel", paid)):
-        assert told.startswith("För Resor 2018 är 50 kr redan utbetalt")
+    assert list_problems("end", paid, ore_2018_2=5_000, **early) == []
+    for (error,) in (
+        list_problems("end", paid, ore_2018_2=4_999, **early),
+        list_problems("cancel", paid),
+    ):
+        assert error.startswith("För Resor 2018 är 50 kr redan utbetalt")
 
 
 def test_the_whole_form_refuses_what_it_would_not_carry_out():
@@ -83,13 +88,19 @@ def test_the_whole_form_refuses_what_it_would_not_carry_out():
         "initiative": {"kind": "change", "starts_on": "2017-05-01", "ends_on": "2018-06-30"},
         "organisation": {"organisation_number": "894701-8480"},
     }
-    found = changes.check_full_form_change(BEFORE, content, inherited_starts_on=BEFORE.starts_on)
-    assert [one.field for one in found] == ["organisation_number", "starts_on", "ends_on"]
+    problems = changes.check_full_form_change(BEFORE, content, inherited_starts_on=BEFORE.starts_on)
+    assert [problem.field for problem in problems] == [
+        "organisation_number",
+        "starts_on",
+        "ends_on",
+    ]
 
 
 def test_less_than_is_reported_as_used_is_pointed_out():
-    (one,) = changes.list_change_warnings(Change(Topic.CANCEL, BEFORE), {}, {("Resor", 2018): 100})
-    assert (one.level, one.text[:16]) == ("warning", "Resor 2018 sänks")
+    (remark,) = changes.list_change_warnings(
+        Change(Topic.CANCEL, BEFORE), {}, {("Resor", 2018): 100}
+    )
+    assert (remark.level, remark.text[:16]) == ("warning", "Resor 2018 sänks")
 
 
 @pytest.mark.parametrize(
@@ -106,7 +117,7 @@ def test_the_boards_own_end_has_to_fit(ends_on, code):
 def test_the_amounts_of_a_new_cost_are_shown_by_its_name():
     _, page = changes.build_change_pages(Change(Topic.MONEY, BEFORE), ())
     labels = {
-        one.name: one.label for one in changes.label_new_cost_fields(page, {"text_3": "Tolk"})
+        field.name: field.label for field in changes.label_new_cost_fields(page, {"text_3": "Tolk"})
     }
     assert labels["ore_2018_3"] == "Tolk, ny kostnad 1, 2018"
     assert labels["ore_2018_1"] == "Personal, 2018"
@@ -127,8 +138,8 @@ def test_half_a_move_cannot_be_granted():
         ("2017-12-31", "2018-04-01", "2018-01-15 2018-05-01"),
     ],
 )
-def test_reports_follow_the_end_and_none_is_born_late(ends_on, today, days):
-    first, *found = build_changed_reports(
+def test_reports_follow_new_end_date_and_none_starts_overdue(ends_on, today, days):
+    first, *later_reports = build_changed_reports(
         build_default_reports(BEFORE.starts_on, BEFORE.ends_on),
         BEFORE,
         replace(BEFORE, ends_on=date.fromisoformat(ends_on)),
@@ -136,14 +147,14 @@ def test_reports_follow_the_end_and_none_is_born_late(ends_on, today, days):
         rhythm=Rhythm.HALF_YEAR,
     )
     assert first.due_on == date(2017, 8, 15)
-    assert [str(one.due_on) for one in found] == days.split()
-    assert [one for one in found if one.final] == found[-1:]
+    assert [str(report.due_on) for report in later_reports] == days.split()
+    assert [report for report in later_reports if report.final] == later_reports[-1:]
 
 
 def test_payments_follow_an_early_end():
     after = replace(BEFORE.plus({("Resor", 2018): -20_000}), ends_on=date(2018, 6, 30))
-    found = build_changed_payments(PLAN, BEFORE, after, today=date(2018, 3, 1))
-    assert found == (PLAN[0], PlannedPayment(date(2018, 6, 30), 50_000))
+    payments = build_changed_payments(PLAN, BEFORE, after, today=date(2018, 3, 1))
+    assert payments == (PLAN[0], PlannedPayment(date(2018, 6, 30), 50_000))
 
 
 @given(
@@ -155,6 +166,6 @@ def test_payments_follow_an_early_end():
 def test_differences_and_payments_always_add_up_to_what_is_asked(amounts):
     after = replace(BEFORE, lines=tuple(amounts.items()))
     assert BEFORE.plus(changes.compute_difference(BEFORE, after)).amounts == amounts
-    found = build_changed_payments(PLAN, BEFORE, after, today=date(2017, 6, 1))
-    assert sum(one.ore for one in found) == after.total
-    assert all(one.ore > 0 for one in found)
+    payments = build_changed_payments(PLAN, BEFORE, after, today=date(2017, 6, 1))
+    assert sum(payment.ore for payment in payments) == after.total
+    assert all(payment.ore > 0 for payment in payments)

@@ -11,12 +11,20 @@ def plain(text):
     return text.replace("\u00a0", " ")
 
 
-def page(content, key):
-    return next(one for one in format_answers(TailoredForm(1), content) if one.key == key)
+def get_shown_section(content, key):
+    return next(
+        shown_section
+        for shown_section in format_answers(TailoredForm(1), content)
+        if shown_section.key == key
+    )
 
 
 def text_of(content, key, label):
-    return next(plain(one.words) for one in page(content, key).answers if one.label == label)
+    return next(
+        plain(answer.words)
+        for answer in get_shown_section(content, key).answers
+        if answer.label == label
+    )
 
 
 def test_answers_are_shown_in_words():
@@ -30,14 +38,14 @@ def test_answers_are_shown_in_words():
 
 
 def test_what_is_not_answered_is_left_out():
-    labels = [one.label for one in page(VAGEN_VIDARE, "organisation").answers]
+    labels = [answer.label for answer in get_shown_section(VAGEN_VIDARE, "organisation").answers]
 
     assert "Plusgiro" not in labels
-    assert page({}, "budget").answers == ()
+    assert get_shown_section({}, "budget").answers == ()
 
 
 def test_rows_are_a_table_without_the_columns_that_nobody_filled_in():
-    (people,) = page(VAGEN_VIDARE, "contacts").answers
+    (people,) = get_shown_section(VAGEN_VIDARE, "contacts").answers
 
     assert [column.label for column in people.table.columns] == [
         "Uppgift",
@@ -46,13 +54,13 @@ def test_rows_are_a_table_without_the_columns_that_nobody_filled_in():
         "Telefon",
         "E-postadress",
     ]
-    posts = page(VAGEN_VIDARE, "staffing").answers[0].table
+    posts = get_shown_section(VAGEN_VIDARE, "staffing").answers[0].table
     assert [column.num for column in posts.columns] == [False, True, False]
     assert posts.rows[1] == ("Administratör", "50", "Medlefors folkhögskola")
 
 
 def test_the_budget_is_shown_with_sums_and_says_that_it_agrees():
-    costs, financing, applied, agreement = page(VAGEN_VIDARE, "budget").answers
+    costs, financing, applied, agreement = get_shown_section(VAGEN_VIDARE, "budget").answers
 
     assert plain(costs.table.foot[-1]) == "14 243 734 kr"
     assert plain(financing.table.foot[-1]) == "14 243 734 kr"
@@ -63,16 +71,19 @@ def test_the_budget_is_shown_with_sums_and_says_that_it_agrees():
 def test_a_budget_with_only_costs_shows_by_how_much_it_differs():
     costs = [{"category": "staff", "text": "Lön", "amounts": {"2027": 10_050}}]
 
-    answers = page({"budget": {"periods": ["2027"], "costs": costs}}, "budget").answers
+    answers = get_shown_section({"budget": {"periods": ["2027"], "costs": costs}}, "budget").answers
 
-    assert [one.label for one in answers] == ["Kostnader", "Finansiering", "Avstämning"]
+    assert [answer.label for answer in answers] == ["Kostnader", "Finansiering", "Avstämning"]
     assert "100,50 kr mindre än" in plain(answers[-1].text)
 
 
 def test_a_budget_with_only_financing_is_shown():
     financing = [{"financier": "Norsjö", "form": "cash", "ore": 100}]
 
-    assert [one.label for one in page({"budget": {"financing": financing}}, "budget").answers] == [
+    assert [
+        answer.label
+        for answer in get_shown_section({"budget": {"financing": financing}}, "budget").answers
+    ] == [
         "Finansiering",
         "Avstämning",
     ]
@@ -88,17 +99,17 @@ def test_a_difference_is_shown_by_page_and_question():
     after["goals"]["goals"][0]["target"] = "50 procent"
     del after["equality"]
 
-    found = compare_answers(TailoredForm(1), VAGEN_VIDARE, after)
+    differences = compare_answers(TailoredForm(1), VAGEN_VIDARE, after)
 
-    assert [(one.section, one.title) for one in found] == [
+    assert [(difference.section, difference.title) for difference in differences] == [
         ("need", "Behov och analys"),
         ("goals", "Mål"),
         ("equality", "Jämställdhet och tillgänglighet"),
     ]
-    (need,) = found[0].fields
+    (need,) = differences[0].fields
     assert (need.label, need.after) == ("Behov", "Ett annat behov.")
-    assert "40 procent" in found[1].fields[0].before
-    assert [one.after for one in found[2].fields] == ["", ""]
+    assert "40 procent" in differences[1].fields[0].before
+    assert [field.after for field in differences[2].fields] == ["", ""]
 
 
 def test_a_changed_amount_is_a_difference_in_the_budget():
@@ -107,7 +118,7 @@ def test_a_changed_amount_is_a_difference_in_the_budget():
 
     (budget,) = compare_answers(TailoredForm(1), VAGEN_VIDARE, after)
 
-    assert [one.label for one in budget.fields] == [
+    assert [field.label for field in budget.fields] == [
         "Finansiering",
         "Söks av förbundet",
         "Avstämning",

@@ -32,7 +32,9 @@ PURPOSE, BUDGET = find_section(TailoredForm(1), "purpose"), find_section(Tailore
         ({"need": "a"}, {"need": "a"}, {}, {}, ()),
     ],
 )
-def test_a_field_that_one_has_changed_needs_no_question(before, mine, theirs, answers, disputed):
+def test_field_changed_by_one_writer_merges_without_conflict(
+    before, mine, theirs, answers, disputed
+):
     merged = merge_answers(NEED, mine, theirs, compute_fingerprints(before))
 
     assert (merged.answers, merged.disputed) == (answers, disputed)
@@ -46,7 +48,7 @@ def test_without_fingerprints_everything_that_differs_is_asked_about():
     assert merged.disputed == ("need",)
 
 
-def shown(page, mine, theirs):
+def show_conflict(page, mine, theirs):
     merged = merge_answers(page, mine, theirs, None)
     return build_conflict_rows(page, merged, mine, theirs)
 
@@ -55,13 +57,16 @@ def test_both_texts_can_be_typed_again():
     mine = {"starts_on": "2017-04-03", "municipalities": ["Norsjö", "Skellefteå"], "kind": "new"}
     theirs = {"starts_on": "2018-04-03", "municipalities": ["Norsjö"], "kind": "esf"}
 
-    assert [(name, own, other) for name, _, own, other in shown(INITIATIVE, mine, theirs)] == [
+    assert [
+        (name, own_text, other)
+        for name, _, own_text, other in show_conflict(INITIATIVE, mine, theirs)
+    ] == [
         ("kind", "Ny insats", "Medfinansiering av ett ESF-projekt"),
         ("municipalities", "Norsjö\nSkellefteå", "Norsjö"),
         ("starts_on", "2017-04-03", "2018-04-03"),
     ]
-    assert shown(INITIATIVE, {"starts_on": "2017-04-03"}, {})[0][2:] == ("2017-04-03", "")
-    assert shown(INITIATIVE, {}, {"municipalities": ["Norsjö"]})[0][2:] == ("", "Norsjö")
+    assert show_conflict(INITIATIVE, {"starts_on": "2017-04-03"}, {})[0][2:] == ("2017-04-03", "")
+    assert show_conflict(INITIATIVE, {}, {"municipalities": ["Norsjö"]})[0][2:] == ("", "Norsjö")
 
 
 def test_a_disputed_budget_is_shown_as_two_whole_versions():
@@ -73,10 +78,10 @@ def test_a_disputed_budget_is_shown_as_two_whole_versions():
     }
     theirs = {"financing": [{"financier": "Norsjö", "form": "cash", "ore": 0}]}
 
-    [(name, _, own, other)] = shown(BUDGET, mine, theirs)
+    [(name, _, own_text, other)] = show_conflict(BUDGET, mine, theirs)
 
     assert name == ""
-    assert own.replace("\xa0", " ").split("\n\n") == [
+    assert own_text.replace("\xa0", " ").split("\n\n") == [
         "Perioder:\n2027",
         "Kostnader:\nPersonal, Lön, Förbundet, 2027: 100,50 kr",
         "Söks av förbundet:\n2027: 1 kr",
@@ -92,7 +97,7 @@ def test_a_disputed_budget_is_shown_as_two_whole_versions():
         ({"applied": 1}, {"applied": 2}, {"applied": 2}, {"applied": 2}),
     ],
 )
-def test_a_budget_that_one_has_changed_needs_no_question(before, mine, theirs, answers):
+def test_budget_changed_by_one_writer_merges_without_conflict(before, mine, theirs, answers):
     assert merge_answers(BUDGET, mine, theirs, compute_fingerprints(before)).answers == answers
 
 
@@ -146,7 +151,7 @@ GOALS = find_section(TailoredForm(1), "goals")
 def table(rows: str) -> dict:
     """Return rows of two columns, written "ab cd"; a hyphen is an empty cell."""
     cells = (zip(("goal", "target"), row, strict=True) for row in rows.split())
-    return {"goals": [{name: one for name, one in row if one != "-"} for row in cells]}
+    return {"goals": [{name: cell for name, cell in row if cell != "-"} for row in cells]}
 
 
 @pytest.mark.parametrize(
@@ -172,8 +177,11 @@ def test_a_table_is_saved_only_as_one_person_wrote_it(mine, theirs, saved):
 def test_a_disputed_table_is_shown_as_two_whole_versions():
     mine, theirs = table("xb cd"), table("ab zd")
     merged = merge_answers(GOALS, mine, theirs, compute_fingerprints(table("ab cd")))
-    [(_, _, own, other)] = build_conflict_rows(GOALS, merged, mine, theirs)
-    assert (own.splitlines()[1:], other.splitlines()[1:]) == (["x, b", "c, d"], ["a, b", "z, d"])
+    [(_, _, own_text, other)] = build_conflict_rows(GOALS, merged, mine, theirs)
+    assert (own_text.splitlines()[1:], other.splitlines()[1:]) == (
+        ["x, b", "c, d"],
+        ["a, b", "z, d"],
+    )
 
 
 @pytest.mark.parametrize(

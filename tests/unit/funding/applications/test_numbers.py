@@ -13,7 +13,7 @@ from app.kernel.text.sensitive import find_personal_numbers
 
 
 @pytest.mark.parametrize(
-    ("check", "typed", "kept"),
+    ("check", "typed", "normalised"),
     [
         (parse_organisation_number, "894701-8480", "894701-8480"),
         (parse_organisation_number, "2220001933", "222000-1933"),
@@ -28,8 +28,8 @@ from app.kernel.text.sensitive import find_personal_numbers
         (parse_cfar, "17239617", "17239617"),
     ],
 )
-def test_a_number_with_a_right_check_digit_gets_its_usual_form(check, typed, kept):
-    assert check(typed) == kept
+def test_a_number_with_a_right_check_digit_gets_its_usual_form(check, typed, normalised):
+    assert check(typed) == normalised
 
 
 @pytest.mark.parametrize(

@@ -18,11 +18,11 @@ def test_a_reported_initiative_is_complete_and_adds_up(seed):
     answers = build_answers(seed)
     budget = read_budget(answers["budget"])
 
-    found = check_application(
+    lacks = check_application(
         TailoredForm(1), answers, today=seed.starts_on, continues_grant=seed.kind != "new"
     )
 
-    assert [lack for lack in found if lack.level == "error"] == []
+    assert [lack for lack in lacks if lack.level == "error"] == []
     assert budget.total_cost == budget.total_financing
     assert budget.total_applied == seed.ore
     assert serialize_budget(budget) == answers["budget"]
@@ -34,13 +34,13 @@ def test_the_amounts_are_those_that_the_boards_granted():
 
 def test_vagen_vidare_is_complete_and_adds_up_to_14_243_734_kronor():
     budget = read_budget(VAGEN_VIDARE["budget"])
-    found = check_application(
+    lacks = check_application(
         TailoredForm(1), VAGEN_VIDARE, today=date(2017, 1, 30), continues_grant=False
     )
 
-    assert [lack for lack in found if lack.level == "error"] == []
+    assert [lack for lack in lacks if lack.level == "error"] == []
     assert budget.total_cost == budget.total_financing == 1_424_373_400
     assert budget.total_applied == 60_000_000
     assert budget.by_period() == {"Analys och planering": 62_984_300, "Genomförande": 1_361_389_100}
-    esf = sum(one.ore for one in budget.financing if one.form == "esf")
+    esf = sum(financing.ore for financing in budget.financing if financing.form == "esf")
     assert round(esf / budget.total_cost, 4) == 0.6654

@@ -31,7 +31,7 @@ S, E = ApplicationState, ApplicationEvent
 BOARD, GROUP, PERSON = 1, 7, 42
 EVERYTHING_IN_ORDER = ApplicationFacts(proposal_made=True, paragraph_attested=True)
 
-WAY = {
+TRANSITIONS = {
     (S.DRAFT, E.SUBMIT): S.SUBMITTED,
     (S.DRAFT, E.WITHDRAW): S.WITHDRAWN,
     (S.SUBMITTED, E.REGISTER): S.REGISTERED,
@@ -77,7 +77,7 @@ def access(state: S, role: Role, part: WriterPart = WriterPart.SUBMIT, **values)
     return Access(1, state, parts=parts, body_ids=frozenset({GROUP}), **values)
 
 
-def may_set_going(event: E, state: S, role: Role) -> bool:
+def may_trigger(event: E, state: S, role: Role) -> bool:
     if event in BY_THE_PARAGRAPH:
         return False
     needed = SUBMIT_APPLICATION if event in BY_THE_APPLICANT else HANDLE_APPLICATION
@@ -87,10 +87,10 @@ def may_set_going(event: E, state: S, role: Role) -> bool:
 @pytest.mark.parametrize("role", list(Role))
 @pytest.mark.parametrize("event", list(E))
 @pytest.mark.parametrize("state", list(S))
-def test_an_application_goes_where_the_table_says_for_those_who_may(state, event, role):
-    if (state, event) in WAY:
+def test_application_transitions_and_permissions_match_table(state, event, role):
+    if (state, event) in TRANSITIONS:
         target = APPLICATION_MACHINE.next_state(state, event, EVERYTHING_IN_ORDER)
-        assert target is WAY[state, event]
+        assert target is TRANSITIONS[state, event]
     else:
         with pytest.raises(DomainError) as refusal:
             APPLICATION_MACHINE.next_state(state, event, EVERYTHING_IN_ORDER)
@@ -98,7 +98,7 @@ def test_an_application_goes_where_the_table_says_for_those_who_may(state, event
 
     by_office = event not in BY_THE_PARAGRAPH | BY_THE_APPLICANT and state is not S.DRAFT
     allowed = {Role.APPLICANT} if event in BY_THE_APPLICANT else OFFICE if by_office else set()
-    assert may_set_going(event, state, role) is (role in allowed)
+    assert may_trigger(event, state, role) is (role in allowed)
 
 
 @pytest.mark.parametrize(
@@ -127,7 +127,7 @@ def test_an_application_goes_where_the_table_says_for_those_who_may(state, event
         (S.CLOSED, E.REVISE, ApplicationFacts(), ["application.not_attested"]),
     ],
 )
-def test_everything_that_is_in_the_way_is_said_at_once(state, event, facts, reasons):
+def test_all_blocking_reasons_are_reported_at_once(state, event, facts, reasons):
     with pytest.raises(DomainError) as refusal:
         APPLICATION_MACHINE.next_state(state, event, facts)
     assert refusal.value.details["reasons"] == reasons
@@ -163,7 +163,7 @@ C, CE = CompletionState, CompletionEvent
 @pytest.mark.parametrize("role", list(Role))
 @pytest.mark.parametrize("event", list(CE))
 @pytest.mark.parametrize("state", list(C))
-def test_a_request_is_answered_by_the_applicant_or_taken_back_by_the_office(state, event, role):
+def test_request_is_answered_by_applicant_or_withdrawn_by_office(state, event, role):
     if state is C.OPEN:
         target = C.ANSWERED if event is CE.ANSWER else C.WITHDRAWN
         assert COMPLETION_MACHINE.next_state(state, event, None) is target
@@ -223,6 +223,6 @@ def test_who_reads_an_application_depends_on_how_far_it_has_come(state):
 def test_rule_dec_the_applicants_words_say_nothing_of_a_decision_before_it_is_attested(state):
     assert OFFICE_WORDS[state]
     assert get_applicant_status_label(state) == APPLICANT_WORDS[state]
-    asked = get_applicant_status_label(state, completion_open=True)
+    status_during_completion = get_applicant_status_label(state, completion_open=True)
     pending = {S.SUBMITTED, S.REGISTERED, S.IN_PREPARATION, S.READY_FOR_BOARD}
-    assert (asked == "Behöver kompletteras") is (state in pending)
+    assert (status_during_completion == "Behöver kompletteras") is (state in pending)

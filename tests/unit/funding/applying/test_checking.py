@@ -17,58 +17,66 @@ from app.funding.applying.domain.checks import (
 TODAY = date(2016, 9, 12)
 
 
-def full(**changes):
+def complete_answers(**changes):
     return {key: {**answers, **changes.get(key, {})} for key, answers in VAGEN_VIDARE.items()}
 
 
-def lacks(content, today=TODAY, *, goes_on=False):
+def list_lacks(content, today=TODAY, *, goes_on=False):
     return check_application(TailoredForm(1), content, today=today, continues_grant=goes_on)
 
 
-def found(content, today=TODAY):
-    return [(one.section, one.field, one.code, one.level) for one in lacks(content, today)]
+def summarise_lacks(content, today=TODAY):
+    return [
+        (lack.section, lack.field, lack.code, lack.level) for lack in list_lacks(content, today)
+    ]
 
 
 def test_vagen_vidare_lacks_nothing():
-    assert lacks(VAGEN_VIDARE) == ()
+    assert list_lacks(VAGEN_VIDARE) == ()
 
 
 def test_a_new_initiative_whose_start_has_passed_is_pointed_out():
     later = date(2018, 10, 10)
-    assert found(VAGEN_VIDARE, later) == [("initiative", "starts_on", "start.passed", "warning")]
-    assert lacks(VAGEN_VIDARE, later, goes_on=True) == ()
+    assert summarise_lacks(VAGEN_VIDARE, later) == [
+        ("initiative", "starts_on", "start.passed", "warning")
+    ]
+    assert list_lacks(VAGEN_VIDARE, later, goes_on=True) == ()
 
 
 def test_an_empty_application_lacks_something_on_every_page_in_the_order_of_the_form():
-    pages = list(dict.fromkeys(one.section for one in lacks({})))
+    pages = list(dict.fromkeys(lack.section for lack in list_lacks({})))
 
     assert pages == [page.key for page in list_sections(TailoredForm(1))]
-    assert all(one.level == "error" for one in lacks({}))
+    assert all(lack.level == "error" for lack in list_lacks({}))
 
 
 def test_what_is_required_is_asked_for_by_its_label():
-    found = lacks(full(organisation={"name": None, "form": None, "bankgiro": None}))
+    missing_answers = list_lacks(
+        complete_answers(organisation={"name": None, "form": None, "bankgiro": None})
+    )
 
-    assert [one.text for one in found] == [
+    assert [lack.text for lack in missing_answers] == [
         "Fyll i ”Organisationens namn”.",
         "Gör ett val under ”Organisationsform”.",
         "Fyll i bankgiro eller plusgiro, så att medel kan betalas ut.",
     ]
-    assert lacks(full(state_aid={"received": None}))[0].text == (
+    assert list_lacks(complete_answers(state_aid={"received": None}))[0].text == (
         "Svara på frågan ”Har organisationen fått sådant stöd”."
     )
 
 
 def test_plusgiro_is_as_good_as_bankgiro():
-    assert lacks(full(organisation={"bankgiro": None, "plusgiro": "4 15 63-8"})) == ()
+    assert (
+        list_lacks(complete_answers(organisation={"bankgiro": None, "plusgiro": "4 15 63-8"})) == ()
+    )
 
 
 def test_a_row_is_asked_for_what_it_lacks():
     people = [*VAGEN_VIDARE["contacts"]["people"], {"role": "contact", "name": "Ny"}]
 
-    (one,) = lacks(full(contacts={"people": people}))
+    (lack,) = list_lacks(complete_answers(contacts={"people": people}))
 
-    assert (one.field, one.text) == (
+    assert (lack.field, lack.text) == (
         "people-3-email",
         "Fyll i ”E-postadress” på rad 4 under ”Personer”.",
     )
@@ -77,16 +85,18 @@ def test_a_row_is_asked_for_what_it_lacks():
 def test_there_must_be_a_contact_and_a_signatory():
     two = [{"role": "finance", "name": n, "email": f"{n}@x.se"} for n in ("Åsa", "Örjan")]
 
-    assert [code for _, _, code, _ in found(full(contacts={"people": two}))] == [
+    assert [
+        code for _, _, code, _ in summarise_lacks(complete_answers(contacts={"people": two}))
+    ] == [
         "contacts.no_contact",
         "contacts.no_signatory",
     ]
-    assert found(full(contacts={"people": []}))[0][2] == "rows.too_few"
+    assert summarise_lacks(complete_answers(contacts={"people": []}))[0][2] == "rows.too_few"
 
 
 @pytest.mark.parametrize("ages", [{"age_from": 15}, {"age_to": 65}])
 def test_rule_f4_ages_outside_16_to_64_are_pointed_out(ages):
-    assert found(full(target_group=ages)) == [
+    assert summarise_lacks(complete_answers(target_group=ages)) == [
         ("target_group", "age_from", "ages.outside", "warning")
     ]
 
@@ -94,12 +104,12 @@ def test_rule_f4_ages_outside_16_to_64_are_pointed_out(ages):
 def test_rule_f6_a_target_group_of_nobody_is_not_enough():
     nobody = {"women": 0, "men": 0}
 
-    assert found(full(target_group=nobody))[0][2] == "target_group.nobody"
-    assert found(full(target_group={**nobody, "other": 3})) == []
+    assert summarise_lacks(complete_answers(target_group=nobody))[0][2] == "target_group.nobody"
+    assert summarise_lacks(complete_answers(target_group={**nobody, "other": 3})) == []
 
 
 def test_rule_f3_one_of_the_purposes_in_the_law_is_needed():
-    assert found(full(purpose={"purposes": []})) == [
+    assert summarise_lacks(complete_answers(purpose={"purposes": []})) == [
         ("purpose", "purposes", "purpose.none", "error")
     ]
 
@@ -119,19 +129,24 @@ def party(kind, name="Part"):
     ],
 )
 def test_rule_f5_two_kommuner_count_as_one_party_type(kinds, enough):
-    codes = [code for _, _, code, _ in found(full(parties={"parties": list(map(party, kinds))}))]
+    codes = [
+        code
+        for _, _, code, _ in summarise_lacks(
+            complete_answers(parties={"parties": list(map(party, kinds))})
+        )
+    ]
 
     assert codes == ([] if enough else [PARTIES_CODE])
 
 
 def test_rule_f31_an_association_that_applies_itself_is_pointed_out():
-    assert found(full(organisation={"form": "coordination"})) == [
+    assert summarise_lacks(complete_answers(organisation={"form": "coordination"})) == [
         ("organisation", "form", "owner.association", "warning")
     ]
 
 
 def test_rule_type_an_initiative_is_individual_or_structural():
-    assert found(full(initiative={"direction": None})) == [
+    assert summarise_lacks(complete_answers(initiative={"direction": None})) == [
         ("initiative", "direction", "required", "error")
     ]
 
@@ -139,12 +154,12 @@ def test_rule_type_an_initiative_is_individual_or_structural():
 def test_an_activity_outside_the_initiative_is_pointed_out():
     row = {"activity": "Spridning", "starts_on": "2020-03-01", "ends_on": "2020-04-01"}
 
-    assert found(full(activities={"plan": [row]})) == [
+    assert summarise_lacks(complete_answers(activities={"plan": [row]})) == [
         ("activities", "plan-0-starts_on", "plan.outside", "warning")
     ]
-    assert found(full(activities={"plan": [row]}, initiative={"ends_on": None}))[0][0] == (
-        "initiative"
-    )
+    assert summarise_lacks(
+        complete_answers(activities={"plan": [row]}, initiative={"ends_on": None})
+    )[0][0] == ("initiative")
 
 
 def aid(euro, day="2015-01-01"):
@@ -166,11 +181,13 @@ def aid(euro, day="2015-01-01"):
 def test_rule_demin_state_aid_above_the_ceiling_in_three_years_is_pointed_out(
     answers, today, codes
 ):
-    assert [code for _, _, code, _ in found(full(state_aid=answers), today)] == codes
+    assert [
+        code for _, _, code, _ in summarise_lacks(complete_answers(state_aid=answers), today)
+    ] == codes
 
 
 def test_a_budget_without_anything_lacks_costs_and_what_is_applied_for():
-    assert [code for _, _, code, _ in found(full() | {"budget": {}})] == [
+    assert [code for _, _, code, _ in summarise_lacks(complete_answers() | {"budget": {}})] == [
         "budget.no_costs",
         "budget.nothing_applied",
     ]
@@ -181,27 +198,27 @@ def test_a_budget_that_does_not_add_up_says_by_how_much(year, words):
     applied = dict(VAGEN_VIDARE["budget"]["applied"])
     applied["2019"] = 15_010_000 if year else 1
 
-    (one,) = lacks(full(budget={"applied": applied}))
+    (lack,) = list_lacks(complete_answers(budget={"applied": applied}))
 
-    assert (one.code, one.field) == ("budget.disagrees", "financing")
-    assert words in one.text.replace("\u00a0", " ")
+    assert (lack.code, lack.field) == ("budget.disagrees", "financing")
+    assert words in lack.text.replace("\u00a0", " ")
 
 
 def test_a_year_outside_the_initiative_is_refused():
     applied = {"2016": 15_000_000, "2018": 15_000_000, "2019": 15_000_000, "2020": 15_000_000}
 
-    assert found(full(budget={"applied": applied})) == [
+    assert summarise_lacks(complete_answers(budget={"applied": applied})) == [
         ("budget", "applied-0-year", "budget.year_outside", "error")
     ]
-    unknown = full(budget={"applied": applied}, initiative={"starts_on": None})
-    assert [section for section, *_ in found(unknown)] == ["initiative"]
+    unknown = complete_answers(budget={"applied": applied}, initiative={"starts_on": None})
+    assert [section for section, *_ in summarise_lacks(unknown)] == ["initiative"]
 
 
 def test_every_page_says_how_far_it_has_come():
-    content = full(organisation={"form": "coordination"}, need={"need": None})
+    content = complete_answers(organisation={"form": "coordination"}, need={"need": None})
     del content["risks"]
 
-    states = compute_section_states(TailoredForm(1), content, lacks(content))
+    states = compute_section_states(TailoredForm(1), content, list_lacks(content))
 
     assert states["organisation"] is SectionState.WARNED
     assert states["need"] is SectionState.MISSING
@@ -214,32 +231,32 @@ def test_every_page_says_how_far_it_has_come():
 @pytest.mark.parametrize(
     ("kind", "begins"), [("extension", "En förlängning"), ("change", "En ändring")]
 )
-def test_an_extension_or_a_change_goes_on_from_something(kind, begins):
-    content = full(initiative={"kind": kind})
+def test_extension_or_change_requires_earlier_grant(kind, begins):
+    content = complete_answers(initiative={"kind": kind})
 
-    one, _ = lacks(content)
+    lack, _ = list_lacks(content)
 
-    assert (one.section, one.field, one.level) == ("initiative", "kind", "error")
-    assert one.text == (
+    assert (lack.section, lack.field, lack.level) == ("initiative", "kind", "error")
+    assert lack.text == (
         f"{begins} söks från en beviljad insats. Öppna insatsen och välj "
         "”Ansök om förlängning eller ändring”, eller välj ”Ny insats” här."
     )
-    (money,) = lacks(content, goes_on=True)
+    (money,) = list_lacks(content, goes_on=True)
     assert money.level == "warning"
     assert money.text == "Ni söker 600\xa0000\xa0kr till, utöver det som redan är beviljat."
 
 
 def test_more_time_may_be_asked_for_without_money():
-    content = full(initiative={"kind": "extension"})
+    content = complete_answers(initiative={"kind": "extension"})
     del content["budget"]
 
-    (money,) = lacks(content, goes_on=True)
+    (money,) = list_lacks(content, goes_on=True)
 
     assert (money.level, money.text[:29]) == ("warning", "Ni söker inga nya medel. Fyll")
     assert (
         compute_section_states(TailoredForm(1), content, [money])["budget"] is SectionState.WARNED
     )
-    assert {one.code for one in lacks({**full(), "budget": {}})} == {
+    assert {lack.code for lack in list_lacks({**complete_answers(), "budget": {}})} == {
         "budget.no_costs",
         "budget.nothing_applied",
     }
@@ -247,5 +264,5 @@ def test_more_time_may_be_asked_for_without_money():
 
 @pytest.mark.parametrize("kind", ["new", "pre_study", "esf"])
 def test_other_kinds_need_nothing_to_go_on_from(kind):
-    assert lacks(full(initiative={"kind": kind})) == ()
-    assert lacks(full(initiative={"kind": kind}), goes_on=True) == ()
+    assert list_lacks(complete_answers(initiative={"kind": kind})) == ()
+    assert list_lacks(complete_answers(initiative={"kind": kind}), goes_on=True) == ()

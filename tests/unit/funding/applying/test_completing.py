@@ -23,20 +23,20 @@ DUE = date(2017, 3, 1)
 POINTS = [("budget", "Kostnaden för lokaler saknas."), ("files", "Bifoga intyget.")]
 
 
-def ask(**changes):
-    given = {
+def check_request_with(**changes):
+    defaults = {
         "form": TailoredForm(1),
         "state": ApplicationState.REGISTERED,
         "points": POINTS,
         "due_on": DUE,
         "today": TODAY,
     }
-    validate_request(**{**given, **changes})
+    validate_request(**{**defaults, **changes})
 
 
-def refused(**changes) -> DomainError:
+def get_refusal(**changes) -> DomainError:
     with pytest.raises(DomainError) as refusal:
-        ask(**changes)
+        check_request_with(**changes)
     return refusal.value
 
 
@@ -51,46 +51,46 @@ PENDING = {
 @pytest.mark.parametrize("state", list(ApplicationState))
 def test_completion_is_asked_for_from_the_submission_until_the_agenda(state):
     if state in PENDING:
-        ask(state=state)
+        check_request_with(state=state)
     else:
-        assert refused(state=state).code == "completion.not_now"
+        assert get_refusal(state=state).code == "completion.not_now"
 
 
 @pytest.mark.parametrize("points", [[], [("budget", " ")], [*POINTS, ("goals", "")]])
 def test_every_point_says_what_is_missing(points):
-    assert (refused(points=points).code, refused(points=points).field) == (
+    assert (get_refusal(points=points).code, get_refusal(points=points).field) == (
         "completion.no_points",
         "points",
     )
 
 
 def test_a_page_that_the_form_does_not_have_is_refused():
-    assert refused(points=[("salaries", "Saknas.")]).code == "completion.unknown_section"
+    assert get_refusal(points=[("salaries", "Saknas.")]).code == "completion.unknown_section"
 
 
 def test_there_is_one_point_for_each_page():
-    assert refused(points=[*POINTS, ("budget", "Mer.")]).code == "completion.twice"
+    assert get_refusal(points=[*POINTS, ("budget", "Mer.")]).code == "completion.twice"
 
 
-def test_a_point_is_no_essay():
-    refusal = refused(points=[("budget", "x" * 2001)])
+def test_point_text_length_is_limited():
+    refusal = get_refusal(points=[("budget", "x" * 2001)])
     assert (refusal.code, refusal.details) == ("completion.too_long", {"most": 2000})
-    ask(points=[("budget", "x" * 2000)])
+    check_request_with(points=[("budget", "x" * 2000)])
 
 
 @pytest.mark.parametrize("day", [date(2017, 2, 14), TODAY])
 def test_the_applicant_gets_at_least_a_day(day):
-    assert (refused(due_on=day).code, refused(due_on=day).field) == (
+    assert (get_refusal(due_on=day).code, get_refusal(due_on=day).field) == (
         "completion.due_past",
         "due_on",
     )
 
 
 def test_every_page_can_be_asked_about_and_the_attachments():
-    found = map_section_titles(TailoredForm(1))
-    assert found["budget"] == "Budget"
-    assert list(found)[-1] == "files"
-    assert len(found) == 17
+    titles_by_key = map_section_titles(TailoredForm(1))
+    assert titles_by_key["budget"] == "Budget"
+    assert list(titles_by_key)[-1] == "files"
+    assert len(titles_by_key) == 17
 
 
 @pytest.mark.parametrize(
@@ -117,7 +117,7 @@ class TestMails:
             attachments=[],
         ).text
 
-    def test_the_request_has_every_point_and_the_way_to_answer(self):
+    def test_request_email_has_every_point_and_link(self):
         text = self.render_request(self.letter)
         assert text.startswith(
             "Inledning.\n\nBudget\nLokaler saknas.\n\nBilagor\nIntyget.\n\nRing."

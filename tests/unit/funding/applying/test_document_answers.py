@@ -34,11 +34,11 @@ def budget(**changes: Any) -> dict[str, Any]:
     }
 
 
-def test_short_answers_stand_together_and_choices_are_words():
+def test_short_answers_are_grouped_and_choices_use_labels():
     (facts,) = parts_of("organisation")
-    said = {one["etikett"]: one["text"] for one in facts["uppgifter"]}
-    assert said["Organisationsform"] == "Ideell förening, stiftelse eller folkhögskola"
-    assert "Plusgiro" not in said  # not answered and not asked for
+    texts_by_label = {fact["etikett"]: fact["text"] for fact in facts["uppgifter"]}
+    assert texts_by_label["Organisationsform"] == "Ideell förening, stiftelse eller folkhögskola"
+    assert "Plusgiro" not in texts_by_label  # not answered and not asked for
     (first, text) = parts_of("purpose")
     assert "\n" in first["uppgifter"][0]["text"]
     assert text["text"][0]["stycke"].startswith("Fler i målgruppen")
@@ -46,7 +46,7 @@ def test_short_answers_stand_together_and_choices_are_words():
 
 def test_what_is_asked_for_and_not_answered_is_a_dash():
     (facts,) = parts_of("organisation", {})
-    assert {one["text"] for one in facts["uppgifter"]} == {"—"}
+    assert {fact["text"] for fact in facts["uppgifter"]} == {"—"}
     (goals,) = parts_of("goals", {})
     assert goals["text"] == [{"stycke": "—"}]
     (_, text) = parts_of("purpose", {})
@@ -124,8 +124,8 @@ def test_a_budget_that_does_not_add_up_says_by_how_much():
 
 def test_an_empty_budget_is_a_dash_and_one_without_costs_has_no_shares():
     assert build_budget_parts({})[0]["text"] == [{"stycke": "—"}]
-    found = build_budget_parts(budget(periods=[], costs=[], applied={}, financing=[
+    parts = build_budget_parts(budget(periods=[], costs=[], applied={}, financing=[
         {"financier": "Region Norr", "form": "okänd", "ore": 100},
     ]))  # fmt: skip
-    assert [part["rubrik"] for part in found] == ["Kostnader per period", "Finansiering"]
-    assert rows_of(found[1], 3)[0] == ["Region Norr, okänd", "", "1"]
+    assert [part["rubrik"] for part in parts] == ["Kostnader per period", "Finansiering"]
+    assert rows_of(parts[1], 3)[0] == ["Region Norr, okänd", "", "1"]

@@ -28,13 +28,13 @@ DAY = date(2017, 2, 15)
 
 
 def test_the_fingerprint_is_of_the_content_and_not_of_the_order_it_came_in():
-    one = {"sections": {"a": {"x": 1, "y": "å"}}, "files": []}
+    content = {"sections": {"a": {"x": 1, "y": "å"}}, "files": []}
     other = {"files": [], "sections": {"a": {"y": "å", "x": 1}}}
-    assert to_canonical_json(one) == '{"files":[],"sections":{"a":{"x":1,"y":"å"}}}'.encode()
+    assert to_canonical_json(content) == '{"files":[],"sections":{"a":{"x":1,"y":"å"}}}'.encode()
     assert (
-        hash_submission(one)
+        hash_submission(content)
         == hash_submission(other)
-        == hashlib.sha256(to_canonical_json(one)).hexdigest()
+        == hashlib.sha256(to_canonical_json(content)).hexdigest()
     )
 
 
@@ -80,7 +80,7 @@ def test_rule_f5_one_party_type_hinders_unless_the_office_has_said_otherwise():
     lacks = check_application(
         TailoredForm(1), full_answers(parties={"parties": rows}), today=DAY, continues_grant=False
     )
-    assert [one.section for one in list_blocking_problems(lacks, parties_override=False)] == [
+    assert [lack.section for lack in list_blocking_problems(lacks, parties_override=False)] == [
         "parties"
     ]
     assert list_blocking_problems(lacks, parties_override=True) == ()
@@ -126,12 +126,12 @@ def test_rule_f5_one_party_type_hinders_unless_the_office_has_said_otherwise():
 )
 def test_what_is_not_known_is_left_out_of_the_receipt(promise, words):
     assert describe_next_steps(promise) == words
-    said = build_receipt_sentences("2017/0004", promise)
-    assert said[:2] == (
+    sentences = build_receipt_sentences("2017/0004", promise)
+    assert sentences[:2] == (
         "Vi har tagit emot er ansökan.",
         "Den har fått diarienummer 2017/0004.",
     )
-    assert said[2:] == ((words,) if words else ())
+    assert sentences[2:] == ((words,) if words else ())
 
 
 @pytest.mark.parametrize(
@@ -144,5 +144,5 @@ def test_what_is_not_known_is_left_out_of_the_receipt(promise, words):
         (CallDays(date(2016, 1, 1), date(2017, 2, 14), published=True), CallState.CLOSED),
     ],
 )
-def test_where_a_call_is(days, state):
+def test_call_state_follows_dates_and_publication(days, state):
     assert compute_call_state(days, DAY) is state

@@ -21,9 +21,9 @@ BLANK = [[["Logotyp", "Vi"]], *(page.title for page in PAGES), [["Metod\nVälj e
 YEARS = ["År", "Belopp i kronor"]
 
 
-def read(*blocks, **before):
-    found = parse_filled_form(PAGES, blocks, blank=BLANK, before=before)
-    return found.content, [f"{one.where}. {one.why}" for one in found.left]
+def import_blocks(*blocks, **before):
+    imported = parse_filled_form(PAGES, blocks, blank=BLANK, before=before)
+    return imported.content, [f"{omission.where}. {omission.why}" for omission in imported.left]
 
 
 @pytest.mark.parametrize(
@@ -31,7 +31,10 @@ def read(*blocks, **before):
 )
 def test_a_choice_is_made_in_any_usual_way(line):
     cell = f"☐ Metod X\n☐ Metod Y\n{line}"
-    assert read("Fler frågor", [["Metod\nVälj ett.", cell]]) == ({MORE: {METHOD.name: "Annan"}}, [])
+    assert import_blocks("Fler frågor", [["Metod\nVälj ett.", cell]]) == (
+        {MORE: {METHOD.name: "Annan"}},
+        [],
+    )
 
 
 def test_answers_are_laid_over_those_that_are_there():
@@ -42,8 +45,8 @@ def test_answers_are_laid_over_those_that_are_there():
         ["Kommuner där insatsen pågår", "Malå, Norsjö och Skellefteå"],
     ]
     before = {"name": "Steget", "starts_on": "2017-01-01"}
-    content, left = read([["Logotyp", "Vi"]], "INSATSEN ", table, initiative=before)
-    assert left == []
+    content, omissions = import_blocks([["Logotyp", "Vi"]], "INSATSEN ", table, initiative=before)
+    assert omissions == []
     assert content["initiative"] == {
         "name": "Steget",
         "starts_on": "2017-03-01",
@@ -53,13 +56,15 @@ def test_answers_are_laid_over_those_that_are_there():
 
 @pytest.mark.parametrize("between", [", ", " och ", "; ", " / "])
 def test_several_choices_may_be_listed_on_one_line(between):
-    content, left = read("Syfte", [["Insatsen ska", f"stödja samverkan{between}Ta fram mål"]])
-    assert [guess.split("”")[1] for guess in left] == ["stödja samverkan", "Ta fram mål"]
+    content, omissions = import_blocks(
+        "Syfte", [["Insatsen ska", f"stödja samverkan{between}Ta fram mål"]]
+    )
+    assert [guess.split("”")[1] for guess in omissions] == ["stödja samverkan", "Ta fram mål"]
     assert content["purpose"] == {"purposes": ["support_cooperation", "goals_and_guidelines"]}
 
 
 @pytest.mark.parametrize(
-    ("title", "block", "told"),
+    ("title", "block", "message"),
     [
         ("Fler frågor", [["Metod", "☒ Metod X\n☒ Annan"]], "Metod. Välj ett av alternativen"),
         ("Fler frågor", [["Metod", "Metod"]], "är inget av alternativen: Metod X; Metod Y"),
@@ -79,16 +84,18 @@ def test_several_choices_may_be_listed_on_one_line(between):
         ("Budget", [YEARS, ["2017", "1"], ["2017", "2"]], "Budget: Söks av förbundet."),
     ],
 )
-def test_what_is_left_out_is_told_and_the_rest_comes_in(title, block, told):
-    content, [left] = read("Behov och analys", [["Behov"], ["Stort"]], title, block)
+def test_unreadable_answer_is_reported_and_rest_is_imported(title, block, message):
+    content, [omission] = import_blocks("Behov och analys", [["Behov"], ["Stort"]], title, block)
     assert content == {"need": {"need": "Stort"}}
-    assert told in left
+    assert message in omission
 
 
 def test_an_answer_never_throws_out_an_earlier_one_that_it_disagrees_with():
-    content, [left] = read("Målgrupp", [["Ålder från", "30 år"]], target_group={"age_to": 29})
+    content, [omission] = import_blocks(
+        "Målgrupp", [["Ålder från", "30 år"]], target_group={"age_to": 29}
+    )
     assert content == {}
-    assert "går inte ihop med det som redan står" in left
+    assert "går inte ihop med det som redan står" in omission
 
 
 def test_costs_get_a_column_for_each_period_and_sums_are_not_costs():
@@ -98,10 +105,10 @@ def test_costs_get_a_column_for_each_period_and_sums_are_not_costs():
         ["", "", "", "", ""],
         ["", "Summa", "", "", "121 000,50"],
     ]
-    content, left = read("Budget", [COSTS, *rows])
+    content, omissions = import_blocks("Budget", [COSTS, *rows])
     [cost] = content["budget"]["costs"]
-    assert (cost["category"], cost["financier"], len(left)) == ("staff", "association", 1)
-    assert "”Summa” (121 000,50)" in left[0]
+    assert (cost["category"], cost["financier"], len(omissions)) == ("staff", "association", 1)
+    assert "”Summa” (121 000,50)" in omissions[0]
     assert cost["amounts"] == {"2017": 12_000_000, "2018": 100_050}
 
 
@@ -110,17 +117,17 @@ def test_costs_get_a_column_for_each_period_and_sums_are_not_costs():
 )
 def test_another_document_and_an_empty_form_are_refused(block, code):
     with pytest.raises(DomainError) as refused:
-        read("Budget", block)
+        import_blocks("Budget", block)
     assert refused.value.code == code
 
 
 def test_a_cost_without_a_known_kind_keeps_its_amount():
     kinds = {"Personal": "Coach", "": "Chef", "Fika": ""}
     rows = [[kind, text, "", "2017", "100"] for kind, text in kinds.items()]
-    content, left = read("Budget", [COSTS, *rows])
-    costs = [(one["category"], one["text"]) for one in content["budget"]["costs"]]
+    content, omissions = import_blocks("Budget", [COSTS, *rows])
+    costs = [(cost["category"], cost["text"]) for cost in content["budget"]["costs"]]
     assert costs == [("staff", "Coach"), ("staff", "Chef"), ("other", "Fika")]
-    assert "Raden är med, som ”Övrigt”" in left[-1]
+    assert "Raden är med, som ”Övrigt”" in omissions[-1]
 
 
 @pytest.mark.parametrize(
@@ -132,19 +139,19 @@ def test_a_cost_without_a_known_kind_keeps_its_amount():
         ("Budget", [COSTS, ["Personal", "Många ord. " * 100, "", "2017", "5"]]),
     ],
 )
-def test_an_answer_that_is_too_long_comes_in_as_far_as_it_fits_and_is_not_sent_so(title, block):
-    content, [left] = read(title, block)
+def test_too_long_answer_is_truncated_and_blocks_submission(title, block):
+    content, [omission] = import_blocks(title, block)
     assert "Många ord. Många ord." in str(content)
-    assert "Början är med" in left
+    assert "Början är med" in omission
     lacks = check_application(
         TailoredForm(), content, today=date(2017, 2, 1), continues_grant=False
     )
-    assert [one.level for one in lacks if one.code == "cut"] == ["error"]
+    assert [lack.level for lack in lacks if lack.code == "cut"] == ["error"]
 
 
 def test_a_cost_that_is_called_a_sum_but_is_none_is_kept():
     rows = [["Personal", "Coach", "", "2017", "100"], ["", "Total rehab", "", "2017", "4 500"]]
-    content, _ = read("Budget", [COSTS, *rows])
+    content, _ = import_blocks("Budget", [COSTS, *rows])
     assert [cost["amounts"]["2017"] for cost in content["budget"]["costs"]] == [100_00, 4_500_00]
 
 
@@ -177,16 +184,16 @@ def test_the_answers_are_what_word_shows_and_the_rest_is_listed():
         footnote="Enligt SCB",
     )
 
-    content, left = read(*read_blocks(file))
+    content, omissions = import_blocks(*read_blocks(file))
 
     (answers,) = content.values()
     assert list(filter(None, answers.values())) == ["Gäller 40 personer.", "Stödet är splittrat."]
-    quotes = [text.split("”")[1] for text in left]
+    quotes = [text.split("”")[1] for text in omissions]
     assert quotes == ["Enligt SCB", "Vi söker 900 000 kr.", "60", "Stödet är splittrat."]
 
 
 def test_a_form_with_the_former_wording_is_read_whole():
-    content, left = read(
+    content, left = import_blocks(
         "Organisation",
         "Den organisation som söker och som svarar för pengarna.",
         "Samverkande parter",

@@ -36,8 +36,8 @@ DECIDED = replace(
 )
 
 
-def words(seen: ApplicantFacts) -> list[tuple[str, str]]:
-    return [(step.label, step.state) for step in build_applicant_steps(seen)]
+def list_step_states(progress: ApplicantFacts) -> list[tuple[str, str]]:
+    return [(step.label, step.state) for step in build_applicant_steps(progress)]
 
 
 @pytest.mark.parametrize(
@@ -53,17 +53,17 @@ def words(seen: ApplicantFacts) -> list[tuple[str, str]]:
     ],
 )
 def test_one_step_is_the_present_one(state, current):
-    steps = words(replace(DECIDED if state is S.DECIDED else SENT, state=state))
+    steps = list_step_states(replace(DECIDED if state is S.DECIDED else SENT, state=state))
     assert [label for label, kind in steps if kind == "current"] == [current]
     assert len(steps) == 7
 
 
 def test_everything_is_done_in_the_end():
     closed = replace(DECIDED, state=S.CLOSED)
-    assert {kind for _, kind in words(closed)} == {"done"}
+    assert {kind for _, kind in list_step_states(closed)} == {"done"}
 
 
-def test_promised_days_stand_under_the_steps_to_come():
+def test_promised_dates_are_shown_on_upcoming_steps():
     days = {step.label: step.day for step in build_applicant_steps(SENT)}
     assert days["Beredning"] == date(2017, 2, 10)
     assert days["Styrelsen"] == date(2017, 2, 24)
@@ -72,8 +72,8 @@ def test_promised_days_stand_under_the_steps_to_come():
 
 def test_a_rejected_one_has_no_agreement():
     rejected = replace(DECIDED, outcome=ApplicationOutcome.REJECTED)
-    assert ("Överenskommelse", "skipped") in words(rejected)
-    assert ("Klar", "current") in words(rejected)
+    assert ("Överenskommelse", "skipped") in list_step_states(rejected)
+    assert ("Klar", "current") in list_step_states(rejected)
 
 
 @pytest.mark.parametrize("state", [S.WITHDRAWN, S.DISMISSED])
@@ -90,7 +90,7 @@ def test_a_request_for_completion_shows_at_the_step():
 
 
 @pytest.mark.parametrize(
-    ("seen", "word"),
+    ("progress", "word"),
     [
         (DRAFT, "Utkast"),
         (SENT, "Inskickad"),
@@ -105,12 +105,12 @@ def test_a_request_for_completion_shows_at_the_step():
         (replace(SENT, state=S.WITHDRAWN), "Återtagen"),
     ],
 )
-def test_rule_dec_the_word_says_nothing_of_the_decision_before_it_is_attested(seen, word):
-    assert get_status_label(seen) == word
+def test_rule_dec_the_word_says_nothing_of_the_decision_before_it_is_attested(progress, word):
+    assert get_status_label(progress) == word
 
 
 @pytest.mark.parametrize(
-    ("seen", "act"),
+    ("progress", "act"),
     [
         (replace(DRAFT, missing=3), ApplicantAction.WRITE),
         (replace(DRAFT, missing=3, late=True), ApplicantAction.WRITE),
@@ -129,8 +129,8 @@ def test_rule_dec_the_word_says_nothing_of_the_decision_before_it_is_attested(se
         (replace(SENT, state=S.WITHDRAWN), ApplicantAction.NOTHING),
     ],
 )
-def test_there_is_one_thing_to_do_next(seen, act):
-    assert get_next_applicant_action(seen) is act
+def test_there_is_one_thing_to_do_next(progress, act):
+    assert get_next_applicant_action(progress) is act
 
 
 def test_every_outcome_has_its_sentence():

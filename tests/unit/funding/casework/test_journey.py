@@ -38,17 +38,17 @@ LABELS = [
 ]
 
 
-def way(state: S, **values) -> ProgressFacts:
+def build_journey(state: S, **values) -> ProgressFacts:
     return ProgressFacts(state=state, begun_on=BEGUN, **{"taken": TAKEN, **values})
 
 
-def states(made) -> list[str]:
-    return [step.state for step in made]
+def list_step_states(stepper) -> list[str]:
+    return [step.state for step in stepper]
 
 
 @pytest.mark.parametrize("state", list(S))
 def test_the_stepper_always_has_the_same_eight_steps(state):
-    assert [step.label for step in build_office_steps(way(state))] == LABELS
+    assert [step.label for step in build_office_steps(build_journey(state))] == LABELS
 
 
 @pytest.mark.parametrize(
@@ -65,14 +65,14 @@ def test_the_stepper_always_has_the_same_eight_steps(state):
 )
 def test_what_is_behind_is_done_and_what_is_ahead_is_coming(state, current):
     at = LABELS.index(current)
-    assert states(build_office_steps(way(state))) == ["done"] * at + ["current"] + ["coming"] * (
-        7 - at
-    )
+    assert list_step_states(build_office_steps(build_journey(state))) == ["done"] * at + [
+        "current"
+    ] + ["coming"] * (7 - at)
 
 
 def test_what_is_done_has_its_day():
-    made = build_office_steps(way(S.DECIDED, agreed_on=date(2017, 3, 20)))
-    assert [step.day for step in made[:6]] == [
+    stepper = build_office_steps(build_journey(S.DECIDED, agreed_on=date(2017, 3, 20)))
+    assert [step.day for step in stepper[:6]] == [
         BEGUN,
         SENT,
         date(2017, 1, 16),
@@ -80,25 +80,27 @@ def test_what_is_done_has_its_day():
         date(2017, 2, 13),
         date(2017, 2, 24),
     ]
-    assert made[6].day is None
+    assert stepper[6].day is None
 
 
 def test_on_the_agenda_the_day_of_the_meeting_is_shown():
-    made = build_office_steps(way(S.ON_AGENDA, board_on=date(2017, 2, 24)))
-    assert (made[4].state, made[4].day) == ("current", date(2017, 2, 24))
+    stepper = build_office_steps(build_journey(S.ON_AGENDA, board_on=date(2017, 2, 24)))
+    assert (stepper[4].state, stepper[4].day) == ("current", date(2017, 2, 24))
 
 
 def test_a_closed_one_is_done_to_the_end():
-    made = build_office_steps(
-        way(S.CLOSED, outcome=ApplicationOutcome.GRANTED, agreed_on=date(2017, 3, 20))
+    stepper = build_office_steps(
+        build_journey(S.CLOSED, outcome=ApplicationOutcome.GRANTED, agreed_on=date(2017, 3, 20))
     )
-    assert states(made) == ["done"] * 8
-    assert made[6].day == date(2017, 3, 20)
+    assert list_step_states(stepper) == ["done"] * 8
+    assert stepper[6].day == date(2017, 3, 20)
 
 
 @pytest.mark.parametrize(("state", "last"), [(S.DECIDED, "current"), (S.CLOSED, "done")])
 def test_a_rejected_one_has_no_agreement(state, last):
-    assert states(build_office_steps(way(state, outcome=ApplicationOutcome.REJECTED)))[5:] == [
+    assert list_step_states(
+        build_office_steps(build_journey(state, outcome=ApplicationOutcome.REJECTED))
+    )[5:] == [
         "done",
         "skipped",
         last,
@@ -107,26 +109,29 @@ def test_a_rejected_one_has_no_agreement(state, last):
 
 def test_one_that_went_to_the_board_without_preparation_skips_it():
     taken = {E.SUBMIT: SENT, E.REGISTER: SENT}
-    assert states(build_office_steps(way(S.READY_FOR_BOARD, taken=taken)))[3] == "skipped"
+    assert (
+        list_step_states(build_office_steps(build_journey(S.READY_FOR_BOARD, taken=taken)))[3]
+        == "skipped"
+    )
 
 
 @pytest.mark.parametrize("state", [S.WITHDRAWN, S.DISMISSED])
 def test_one_that_ended_early_shows_how_far_it_came(state):
-    made = build_office_steps(way(state, taken={E.SUBMIT: SENT}))
-    assert states(made) == ["done", "done"] + ["skipped"] * 6
+    stepper = build_office_steps(build_journey(state, taken={E.SUBMIT: SENT}))
+    assert list_step_states(stepper) == ["done", "done"] + ["skipped"] * 6
 
 
 def test_the_stepper_says_that_completion_is_awaited():
-    made = build_office_steps(way(S.SUBMITTED, completion_open=True))
-    assert [step.note for step in made] == ["", "", "Komplettering", "", "", "", "", ""]
+    stepper = build_office_steps(build_journey(S.SUBMITTED, completion_open=True))
+    assert [step.note for step in stepper] == ["", "", "Komplettering", "", "", "", "", ""]
 
 
-def labels(viewpoint=Viewpoint.OFFICE, **values) -> list[str]:
+def list_next_step_labels(viewpoint=Viewpoint.OFFICE, **values) -> list[str]:
     return [step.label for step in list_next_steps(NextStepFacts(**values), viewpoint)]
 
 
 @pytest.mark.parametrize(
-    ("state", "said"),
+    ("state", "expected_labels"),
     [
         (S.DRAFT, []),
         (S.SUBMITTED, ["Registrera ansökan", "Begär komplettering"]),
@@ -140,34 +145,39 @@ def labels(viewpoint=Viewpoint.OFFICE, **values) -> list[str]:
         (S.DISMISSED, []),
     ],
 )
-def test_the_office_has_one_next_step_in_each_state(state, said):
-    assert labels(state=state) == said
+def test_the_office_has_one_next_step_in_each_state(state, expected_labels):
+    assert list_next_step_labels(state=state) == expected_labels
 
 
 def test_the_office_fills_in_what_came_on_paper():
-    assert labels(state=S.DRAFT, on_paper=True) == ["Fyll i ansökan"]
+    assert list_next_step_labels(state=S.DRAFT, on_paper=True) == ["Fyll i ansökan"]
 
 
 def test_with_a_proposal_the_next_step_is_the_agenda():
-    assert labels(state=S.READY_FOR_BOARD, proposal_made=True)[0] == "Lägg på dagordningen"
+    assert (
+        list_next_step_labels(state=S.READY_FOR_BOARD, proposal_made=True)[0]
+        == "Lägg på dagordningen"
+    )
 
 
 @pytest.mark.parametrize("state", [S.SUBMITTED, S.REGISTERED, S.IN_PREPARATION, S.READY_FOR_BOARD])
 def test_nothing_moves_on_while_completion_is_awaited(state):
-    assert labels(state=state, completion_open=True) == ["Visa begäran om komplettering"]
+    assert list_next_step_labels(state=state, completion_open=True) == [
+        "Visa begäran om komplettering"
+    ]
 
 
 def test_an_answer_is_read_before_anything_else():
-    assert labels(state=S.REGISTERED, answer_unread=True) == [
+    assert list_next_step_labels(state=S.REGISTERED, answer_unread=True) == [
         "Granska kompletteringen",
         "Lämna till beredning",
         "Begär komplettering",
     ]
-    assert labels(state=S.WITHDRAWN, answer_unread=True) == []
+    assert list_next_step_labels(state=S.WITHDRAWN, answer_unread=True) == []
 
 
 @pytest.mark.parametrize(
-    ("outcome", "agreement", "said"),
+    ("outcome", "agreement", "expected_labels"),
     [
         (ApplicationOutcome.GRANTED, None, ["Skriv överenskommelsen"]),
         (ApplicationOutcome.GRANTED_IN_PART, AgreementState.OFFERED, ["Registrera underskriften"]),
@@ -175,23 +185,27 @@ def test_an_answer_is_read_before_anything_else():
         (ApplicationOutcome.REJECTED, None, []),
     ],
 )
-def test_rule_agr_the_agreement_comes_when_the_applicant_has_been_told(outcome, agreement, said):
-    known = {"state": S.DECIDED, "outcome": outcome, "agreement": agreement}
-    assert labels(**known, letter_sent=True) == said
+def test_rule_agr_agreement_step_follows_decision_letter(outcome, agreement, expected_labels):
+    facts = {"state": S.DECIDED, "outcome": outcome, "agreement": agreement}
+    assert list_next_step_labels(**facts, letter_sent=True) == expected_labels
 
 
 def test_before_the_meeting_there_is_nothing_to_state():
-    assert labels(state=S.ON_AGENDA, board_ahead=True) == ["Visa dagordningen"]
-    assert labels(state=S.ON_AGENDA, decision_stated=True) == ["Visa det angivna beslutet"]
+    assert list_next_step_labels(state=S.ON_AGENDA, board_ahead=True) == ["Visa dagordningen"]
+    assert list_next_step_labels(state=S.ON_AGENDA, decision_stated=True) == [
+        "Visa det angivna beslutet"
+    ]
 
 
 @pytest.mark.parametrize("waits", [True, False])
 @pytest.mark.parametrize("state", list(S))
 def test_the_group_writes_its_opinion_while_it_prepares(state, waits):
-    asked = state is S.IN_PREPARATION and waits
-    said = ["Skriv er organisations yttrande"] if asked else []
-    assert labels(Viewpoint.GROUP, state=state, opinion_waits=waits) == said
-    assert labels(Viewpoint.READER, state=state, opinion_waits=waits) == []
+    is_asked = state is S.IN_PREPARATION and waits
+    expected_labels = ["Skriv er organisations yttrande"] if is_asked else []
+    assert (
+        list_next_step_labels(Viewpoint.GROUP, state=state, opinion_waits=waits) == expected_labels
+    )
+    assert list_next_step_labels(Viewpoint.READER, state=state, opinion_waits=waits) == []
 
 
 @pytest.mark.parametrize(
@@ -205,4 +219,7 @@ def test_the_group_writes_its_opinion_while_it_prepares(state, waits):
     ],
 )
 def test_the_next_step_follows_the_open_round(facts, label):
-    assert labels(state=ApplicationState.IN_PREPARATION, round_open=True, **facts)[0] == label
+    assert (
+        list_next_step_labels(state=ApplicationState.IN_PREPARATION, round_open=True, **facts)[0]
+        == label
+    )

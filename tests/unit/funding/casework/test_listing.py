@@ -50,13 +50,13 @@ def listed(**values: object) -> ApplicationListRow:
     return ApplicationListRow(**{**facts, **values})  # type: ignore[arg-type]  # tests give what they like
 
 
-def test_a_choice_of_filters_becomes_an_address_with_only_what_narrows():
-    wanted = ApplicationFilter(
+def test_filters_become_query_string_without_empty_values():
+    filters = ApplicationFilter(
         text="väg & led", year=2017, standing=StateGroup.PENDING, kind=ApplicationKind.ESF
     )
 
-    assert wanted.query == "text=v%C3%A4g+%26+led&year=2017&standing=pending&kind=esf"
-    assert wanted.narrows
+    assert filters.query == "text=v%C3%A4g+%26+led&year=2017&standing=pending&kind=esf"
+    assert filters.narrows
     assert not ApplicationFilter().narrows
     assert ApplicationFilter().query == ""
 
@@ -105,9 +105,9 @@ def test_an_exported_row_has_a_cell_for_every_head_and_real_money_and_days():
 
 
 def test_bars_are_in_proportion_to_the_largest_amount():
-    found = build_bars([("2017", (600, 300)), ("2018", (0, 150))])
+    chart_bars = build_bars([("2017", (600, 300)), ("2018", (0, 150))])
 
-    assert [bar.lengths for bar in found] == [("100.0", "50.0"), ("0.0", "25.0")]
+    assert [bar.lengths for bar in chart_bars] == [("100.0", "50.0"), ("0.0", "25.0")]
 
 
 def test_bars_of_nothing_have_no_length():
@@ -124,7 +124,7 @@ def test_sums_are_merged_by_label_with_nought_where_one_lacks_it():
 
 
 @pytest.mark.parametrize(
-    ("asked", "span", "first"),
+    ("query_value", "span", "first"),
     [
         ("", Span.FIVE, 2013),
         ("10", Span.TEN, 2008),
@@ -132,6 +132,8 @@ def test_sums_are_merged_by_label_with_nought_where_one_lacks_it():
         ("-3", Span.FIVE, 2013),
     ],
 )
-def test_the_charts_go_as_far_back_as_one_asks_for_with_this_year_as_the_last(asked, span, first):
-    assert parse_span(asked) is span
+def test_the_charts_go_as_far_back_as_one_asks_for_with_this_year_as_the_last(
+    query_value, span, first
+):
+    assert parse_span(query_value) is span
     assert get_first_year(span, date(2017, 2, 15)) == first

@@ -22,8 +22,8 @@ from app.funding.figures.domain.exhibits import (
 DAY = date(2025, 3, 21)
 
 
-def column(*cells: Cell, caption: str = "Utfall") -> Table:
-    return Table("t", caption, ("Post", "2024"), tuple(Row("r", "Rad", (one,)) for one in cells))
+def build_one_column_table(*cells: Cell, caption: str = "Utfall") -> Table:
+    return Table("t", caption, ("Post", "2024"), tuple(Row("r", "Rad", (cell,)) for cell in cells))
 
 
 @pytest.mark.parametrize(
@@ -35,8 +35,8 @@ def column(*cells: Cell, caption: str = "Utfall") -> Table:
         ([Cell("Uppnått", 1, mark="done")], False),
     ],
 )
-def test_numbers_stand_to_the_right_and_words_do_not(cells, right):
-    assert column(*cells).numeric == (right,)
+def test_numeric_columns_are_right_aligned(cells, right):
+    assert build_one_column_table(*cells).numeric == (right,)
 
 
 @pytest.mark.parametrize(
@@ -49,20 +49,20 @@ def test_numbers_stand_to_the_right_and_words_do_not(cells, right):
     ],
 )
 def test_bars_begin_at_zero_and_shares_are_drawn_against_the_whole(cells, spans):
-    chart = Chart(column(*cells), (0,), "")
+    chart = Chart(build_one_column_table(*cells), (0,), "")
 
     assert [span for row in chart.spans for span in row] == spans
     assert chart.get_series_cells(Row("sum", "Summa", (Cell("", 9),), RowWeight.SUM)) == []
 
 
 def test_an_annex_keeps_its_tables_one_level_down():
-    plain, drawn = column(Cell("1", 1)), column(Cell("2", 2))
+    plain, drawn = build_one_column_table(Cell("1", 1)), build_one_column_table(Cell("2", 2))
 
     first = Chapter("Del", ("Text", plain, Chart(drawn, (0,), "")))
 
     annex = convert_to_annex("Bilaga", [first, Chapter("Mer")])
 
-    assert [one.level for one in annex] == [1, 2, 2]
+    assert [chapter.level for chapter in annex] == [1, 2, 2]
     assert convert_to_annex("Bilaga", [first]) == (Chapter("Bilaga", first.parts),)
     assert list(iter_tables(annex)) == [plain, drawn]
 
@@ -72,18 +72,18 @@ def test_a_workbook_has_real_numbers_and_no_formulas():
     rows = Row("a", "=1+1", cells, note="2"), Row("b", "Rubrik", weight=RowWeight.HEADING)
     table = Table("t", "Utfall", ("Post", "Kronor", "Andel", "Män"), rows, "Avrundat.")
 
-    made = build_workbook("Året", [table], DAY)
+    content = build_workbook("Året", [table], DAY)
 
-    sheet = openpyxl.load_workbook(BytesIO(made))["Utfall"]
-    assert [one.value for one in sheet[3]] == ["Post", "Not", "Kronor", "Andel", "Män"]
-    assert [one.value for one in sheet[4]] == ["=1+1", "2", -1250.5, 0.3, "dolt"]
+    sheet = openpyxl.load_workbook(BytesIO(content))["Utfall"]
+    assert [cell.value for cell in sheet[3]] == ["Post", "Not", "Kronor", "Andel", "Män"]
+    assert [cell.value for cell in sheet[4]] == ["=1+1", "2", -1250.5, 0.3, "dolt"]
     assert (sheet["A4"].data_type, sheet["A7"].value) == ("s", "Avrundat.")
-    assert made == build_workbook("Året", [table], DAY)
+    assert content == build_workbook("Året", [table], DAY)
 
 
 def test_sheets_get_names_that_excel_takes():
     long = "Kostnad per insats [kr]: 2024/2025 och därefter"
-    tables = [column(caption=one) for one in (long, long.upper(), "'?'")]
+    tables = [build_one_column_table(caption=caption) for caption in (long, long.upper(), "'?'")]
 
     names = openpyxl.load_workbook(BytesIO(build_workbook("Året", tables, DAY))).sheetnames
 

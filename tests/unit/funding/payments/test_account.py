@@ -32,7 +32,7 @@ def account(decided=1000, moved=0, **staff) -> Account:
 
 
 @pytest.mark.parametrize(
-    ("money", "amounts", "codes"),
+    ("money_account", "amounts", "codes"),
     [
         (account(), {STAFF: 800, RENT: 200}, []),
         (account(), {STAFF: 801, RENT: 201}, ["over_line", "over_line"]),
@@ -46,9 +46,9 @@ def account(decided=1000, moved=0, **staff) -> Account:
         (account(), {STAFF: 0}, ["nothing"]),
     ],
 )
-def test_rule_pay_never_more_than_is_left(money, amounts, codes):
-    found = rules.check_payable(money, amounts)
-    assert [one.code.removeprefix("payment.") for one in found] == codes
+def test_rule_pay_never_more_than_is_left(money_account, amounts, codes):
+    errors = rules.check_payable(money_account, amounts)
+    assert [error.code.removeprefix("payment.") for error in errors] == codes
 
 
 @pytest.mark.parametrize(
@@ -107,8 +107,8 @@ def test_the_oldest_decision_pays_first_and_the_latest_is_repaid_first():
         GrantedPart(STAFF, 3, 200),
         GrantedPart(RENT, 3, 50),
     ]
-    back = rules.allocate_repayment(Account([], grants, before + parts), {STAFF: 250})
-    assert back == [GrantedPart(STAFF, 3, -200), GrantedPart(STAFF, 1, -50)]
+    repaid_parts = rules.allocate_repayment(Account([], grants, before + parts), {STAFF: 250})
+    assert repaid_parts == [GrantedPart(STAFF, 3, -200), GrantedPart(STAFF, 1, -50)]
 
 
 def test_the_plan_is_offered_a_month_ahead_less_what_is_taken():
@@ -121,7 +121,9 @@ def test_the_plan_is_offered_a_month_ahead_less_what_is_taken():
 
 @given(st.lists(st.integers(1, 10**9), min_size=1, max_size=6), st.integers(1, 10**9))
 def test_what_is_suggested_adds_up_and_can_be_paid(granted, ore):
-    lines = [LineAccount(Key(str(at), 2017), one) for at, one in enumerate(granted)]
+    lines = [
+        LineAccount(Key(str(index), 2017), granted_ore) for index, granted_ore in enumerate(granted)
+    ]
     money = Account(lines, {(1, 2017): sum(granted)})
     amounts = rules.spread_over_lines(money, ore)
     assert sum(amounts.values()) == min(ore, sum(granted))

@@ -40,7 +40,7 @@ WAY = {
 MAY_GIVE = {Role.MEMBER}  # which every seat in a group is loaded as
 
 
-def sent(stance: Stance, ore: int | None = None) -> CountedOpinion:
+def sent_voice(stance: Stance, ore: int | None = None) -> CountedOpinion:
     return CountedOpinion(OpinionState.SENT, stance, ore)
 
 
@@ -48,8 +48,8 @@ def somebody(role: Role, body_id: int | None) -> Actor:
     return Actor(1, 1, "Någon", frozenset({(role, body_id)}))
 
 
-def part(ore: int) -> CountedOpinion:
-    return sent(Stance.GRANT_IN_PART, ore)
+def partial_grant_voice(ore: int) -> CountedOpinion:
+    return sent_voice(Stance.GRANT_IN_PART, ore)
 
 
 @pytest.mark.parametrize("state", list(OpinionState))
@@ -85,7 +85,7 @@ def test_a_groups_meetings_are_read_by_the_group_the_office_and_the_auditor():
 
 
 def test_five_of_seven_that_differ_are_divided():
-    voices = [sent(Stance.GRANT)] * 4 + [sent(Stance.REJECT)] + [OPEN] * 2
+    voices = [sent_voice(Stance.GRANT)] * 4 + [sent_voice(Stance.REJECT)] + [OPEN] * 2
 
     assert tally_opinions(voices).unity is Unity.DIVIDED
     assert tally_opinions(voices).summary == "5 av 7 har svarat, delade meningar"
@@ -98,13 +98,21 @@ def test_five_of_seven_that_differ_are_divided():
         ([], Unity.INCOMPLETE, "0 av 0 har svarat"),
         ([OPEN, OPEN], Unity.INCOMPLETE, "0 av 2 har svarat"),
         ([RECUSED], Unity.INCOMPLETE, "0 av 0 har svarat, 1 med jäv"),
-        ([sent(Stance.GRANT), OPEN], Unity.INCOMPLETE, "1 av 2 har svarat"),
-        ([sent(Stance.GRANT)] * 2, Unity.AGREED, "2 av 2 har svarat, eniga"),
-        ([sent(Stance.GRANT), RECUSED], Unity.AGREED, "1 av 1 har svarat, eniga, 1 med jäv"),
-        ([part(100), part(100)], Unity.AGREED, "2 av 2 har svarat, eniga"),
-        ([part(100), part(200)], Unity.DIVIDED, "2 av 2 har svarat, delade meningar"),
+        ([sent_voice(Stance.GRANT), OPEN], Unity.INCOMPLETE, "1 av 2 har svarat"),
+        ([sent_voice(Stance.GRANT)] * 2, Unity.AGREED, "2 av 2 har svarat, eniga"),
+        ([sent_voice(Stance.GRANT), RECUSED], Unity.AGREED, "1 av 1 har svarat, eniga, 1 med jäv"),
         (
-            [sent(Stance.GRANT), sent(Stance.REFER_BACK)],
+            [partial_grant_voice(100), partial_grant_voice(100)],
+            Unity.AGREED,
+            "2 av 2 har svarat, eniga",
+        ),
+        (
+            [partial_grant_voice(100), partial_grant_voice(200)],
+            Unity.DIVIDED,
+            "2 av 2 har svarat, delade meningar",
+        ),
+        (
+            [sent_voice(Stance.GRANT), sent_voice(Stance.REFER_BACK)],
             Unity.DIVIDED,
             "2 av 2 har svarat, delade meningar",
         ),
@@ -118,19 +126,19 @@ def test_opinions_are_agreed_divided_or_incomplete(voices, unity, words):
 ANY_VOICE = st.one_of(
     st.just(OPEN),
     st.just(RECUSED),
-    st.sampled_from([sent(s) for s in Stance if s is not Stance.GRANT_IN_PART]),
-    st.integers(1, 5).map(part),
+    st.sampled_from([sent_voice(s) for s in Stance if s is not Stance.GRANT_IN_PART]),
+    st.integers(1, 5).map(partial_grant_voice),
 )
 
 
 @given(st.lists(ANY_VOICE, max_size=9))
 def test_nobody_is_counted_twice_and_agreement_needs_everybody(voices):
-    found = tally_opinions(voices)
+    counted = tally_opinions(voices)
 
-    assert found.asked + found.recused == len(voices)
-    assert found.answered <= found.asked
-    if found.unity is Unity.AGREED:
-        assert found.answered == found.asked > 0
+    assert counted.asked + counted.recused == len(voices)
+    assert counted.answered <= counted.asked
+    if counted.unity is Unity.AGREED:
+        assert counted.answered == counted.asked > 0
 
 
 @pytest.mark.parametrize(
@@ -138,9 +146,15 @@ def test_nobody_is_counted_twice_and_agreement_needs_everybody(voices):
     [
         ([], (None, None)),
         ([OPEN, RECUSED], (None, None)),
-        ([sent(Stance.GRANT), sent(Stance.GRANT), sent(Stance.REJECT)], (Stance.GRANT, None)),
-        ([sent(Stance.GRANT), sent(Stance.REJECT)], (None, None)),
-        ([part(300), part(200), sent(Stance.GRANT)], (Stance.GRANT_IN_PART, 200)),
+        (
+            [sent_voice(Stance.GRANT), sent_voice(Stance.GRANT), sent_voice(Stance.REJECT)],
+            (Stance.GRANT, None),
+        ),
+        ([sent_voice(Stance.GRANT), sent_voice(Stance.REJECT)], (None, None)),
+        (
+            [partial_grant_voice(300), partial_grant_voice(200), sent_voice(Stance.GRANT)],
+            (Stance.GRANT_IN_PART, 200),
+        ),
     ],
 )
 def test_most_of_those_who_answered_make_the_proposal_with_the_lowest_amount(voices, proposed):
@@ -195,7 +209,7 @@ def test_a_last_day_until_the_groups_meeting_is_taken(due_on):
 
 
 @pytest.mark.parametrize(
-    ("unbound", "own", "others_open", "sees"),
+    ("unbound", "own_states", "others_open", "sees"),
     [
         (True, [OpinionState.OPEN], True, True),
         (False, [OpinionState.OPEN], False, False),
@@ -207,15 +221,15 @@ def test_a_last_day_until_the_groups_meeting_is_taken(due_on):
         (False, [], False, True),
     ],
 )
-def test_rule_prep_others_opinions_are_seen_after_ones_own(unbound, own, others_open, sees):
-    assert can_see_opinions(unbound=unbound, own=own, others_open=others_open) is sees
+def test_rule_prep_others_opinions_are_seen_after_ones_own(unbound, own_states, others_open, sees):
+    assert can_see_opinions(unbound=unbound, own=own_states, others_open=others_open) is sees
 
 
 def test_rule_k12_who_is_recused_sees_them_when_the_matter_is_decided():
-    seen = {"unbound": False, "own": [OpinionState.RECUSED], "others_open": False}
+    kwargs = {"unbound": False, "own": [OpinionState.RECUSED], "others_open": False}
 
-    assert not can_see_opinions(**seen)
-    assert can_see_opinions(**seen, decided=True)
+    assert not can_see_opinions(**kwargs)
+    assert can_see_opinions(**kwargs, decided=True)
 
 
 def test_every_kind_has_its_word():

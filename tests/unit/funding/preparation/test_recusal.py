@@ -18,9 +18,13 @@ ABOUT = extract_involved_parties(VAGEN_VIDARE)
 
 
 def test_the_applicant_the_owner_the_financiers_and_the_contacts_are_involved():
-    found = {name for _, name in ABOUT.organisations}
+    organisation_names = {name for _, name in ABOUT.organisations}
 
-    assert {"Medlefors folkhögskola", "Skellefteå kommun", "Europeiska socialfonden"} <= found
+    assert {
+        "Medlefors folkhögskola",
+        "Skellefteå kommun",
+        "Europeiska socialfonden",
+    } <= organisation_names
     assert [contact.task for contact in ABOUT.contacts] == [
         "kontaktperson",
         "behörig firmatecknare",
@@ -61,9 +65,11 @@ def test_rule_k12_who_works_for_the_applicant_or_a_financier_is_found():
 
 
 def test_rule_k12_a_shared_mail_domain_points_to_the_applicant():
-    known = list_recusal_reasons(SeatHolder("Bo Ek", email="bo@medlefors.example"), ABOUT)
+    recusal_reasons = list_recusal_reasons(SeatHolder("Bo Ek", email="bo@medlefors.example"), ABOUT)
 
-    assert known == ("har e-postadress hos samma organisation som sökandens kontaktpersoner",)
+    assert recusal_reasons == (
+        "har e-postadress hos samma organisation som sökandens kontaktpersoner",
+    )
 
 
 def test_a_mail_provider_that_everybody_uses_says_nothing():
@@ -89,7 +95,7 @@ def test_rule_k13_a_member_that_finances_is_itself_involved():
 
 
 @pytest.mark.parametrize(
-    ("one", "other", "same"),
+    ("first_name", "second_name", "same"),
     [
         ("Norsjö kommun", "norsjö  KOMMUN", True),
         ("Norsjö kommun, arbetsmarknad", "Norsjö kommun", True),
@@ -103,6 +109,6 @@ def test_rule_k13_a_member_that_finances_is_itself_involved():
         ("Arbetsförmedlingen Skellefteå", "Arbetsförmedlingen", True),
     ],
 )
-def test_organisations_are_the_same_when_one_name_stands_in_the_other(one, other, same):
-    assert is_same_organisation(one, other) is same
-    assert is_same_organisation(other, one) is same
+def test_organisations_match_when_one_name_contains_the_other(first_name, second_name, same):
+    assert is_same_organisation(first_name, second_name) is same
+    assert is_same_organisation(second_name, first_name) is same

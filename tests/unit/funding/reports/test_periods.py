@@ -15,22 +15,22 @@ from app.funding.reports.domain import ReportState, compute_periods, get_write_b
 FIRST, LAST = date(2024, 3, 1), date(2025, 6, 30)
 
 
-def until(last, settled=()):
+def build_periods_until(last, settled=()):
     return compute_periods(
         settled, build_default_reports(FIRST, last), starts_on=FIRST, ends_on=last
     )
 
 
-def spans(found):
-    return [(one.title, one.span) for one in found]
+def list_spans(report_periods):
+    return [(period.title, period.span) for period in report_periods]
 
 
-def sent(found, state=ReportState.SENT):
-    return [replace(one, state=state) for one in found]
+def with_state(report_periods, state=ReportState.SENT):
+    return [replace(period, state=state) for period in report_periods]
 
 
 def test_half_years_end_in_june_and_december():
-    assert spans(until(LAST)) == [
+    assert list_spans(build_periods_until(LAST)) == [
         ("Lägesrapport 1", "2024-03-01 – 2024-06-30"),
         ("Lägesrapport 2", "2024-07-01 – 2024-12-31"),
         ("Slutrapport", "2025-01-01 – 2025-06-30"),
@@ -41,47 +41,60 @@ def test_half_years_end_in_june_and_december():
 @given(st.sets(st.dates(FIRST, date(2025, 12, 31)), min_size=1, max_size=8), st.integers(0, 8))
 def test_whatever_the_days_each_day_is_reported_once_and_sending_moves_nothing(days, done):
     reports = [PlannedReport(day, day == max(days)) for day in sorted(days)]
-    found = compute_periods([], reports, starts_on=FIRST, ends_on=LAST)
-    assert (found[0].starts_on, found[-1].ends_on, found[-1].final) == (FIRST, LAST, True)
-    assert all(
-        a.starts_on <= a.ends_on == b.starts_on - timedelta(days=1) for a, b in pairwise(found)
+    report_periods = compute_periods([], reports, starts_on=FIRST, ends_on=LAST)
+    assert (report_periods[0].starts_on, report_periods[-1].ends_on, report_periods[-1].final) == (
+        FIRST,
+        LAST,
+        True,
     )
-    assert spans(
-        compute_periods(sent(found[:done]), reports, starts_on=FIRST, ends_on=LAST)
-    ) == spans(found)
+    assert all(
+        a.starts_on <= a.ends_on == b.starts_on - timedelta(days=1)
+        for a, b in pairwise(report_periods)
+    )
+    assert list_spans(
+        compute_periods(with_state(report_periods[:done]), reports, starts_on=FIRST, ends_on=LAST)
+    ) == list_spans(report_periods)
 
 
 def test_what_is_sent_stays_when_the_end_is_moved():
-    two, every = sent(until(LAST)[:2]), sent(until(LAST))
-    assert spans(until(date(2025, 12, 31), two))[2:] == [
+    first_two_sent, all_sent = (
+        with_state(build_periods_until(LAST)[:2]),
+        with_state(build_periods_until(LAST)),
+    )
+    assert list_spans(build_periods_until(date(2025, 12, 31), first_two_sent))[2:] == [
         ("Lägesrapport 3", "2025-01-01 – 2025-06-30"),
         ("Slutrapport", "2025-07-01 – 2025-12-31"),
     ]
-    assert spans(until(date(2025, 12, 31), every))[3:] == [
+    assert list_spans(build_periods_until(date(2025, 12, 31), all_sent))[3:] == [
         ("Slutrapport", "2025-07-01 – 2025-12-31")
     ]
-    assert spans(until(date(2024, 11, 1), two))[2:] == [
+    assert list_spans(build_periods_until(date(2024, 11, 1), first_two_sent))[2:] == [
         ("Slutrapport", "tiden efter förra rapporten")
     ]
 
 
 def test_the_time_of_a_waived_report_goes_to_the_next():
     assert (
-        until(LAST, sent(until(LAST)[:1], ReportState.WAIVED))[1].span == "2024-03-01 – 2024-12-31"
+        build_periods_until(LAST, with_state(build_periods_until(LAST)[:1], ReportState.WAIVED))[
+            1
+        ].span
+        == "2024-03-01 – 2024-12-31"
     )
 
 
 def test_reports_are_written_in_order_and_late_from_the_day_after():
-    first, second, _ = every = until(LAST)
-    assert get_write_blocker(first, every, date(2024, 2, 29)) == "report.not_begun"
-    assert get_write_blocker(first, every, FIRST) == ""
-    assert get_write_blocker(second, every, LAST) == "report.in_order"
-    assert get_write_blocker(sent(every)[0], every, LAST) == "report.closed"
+    first, second, _ = all_periods = build_periods_until(LAST)
+    assert get_write_blocker(first, all_periods, date(2024, 2, 29)) == "report.not_begun"
+    assert get_write_blocker(first, all_periods, FIRST) == ""
+    assert get_write_blocker(second, all_periods, LAST) == "report.in_order"
+    assert get_write_blocker(with_state(all_periods)[0], all_periods, LAST) == "report.closed"
     assert [first.tag(date(2024, 8, day))[1] for day in (15, 16)] == ["Väntas", "Sen"]
 
 
 def test_time_from_before_the_upgrade_is_not_asked_for_again():
-    assert spans(until(LAST, sent(until(LAST)[:1], ReportState.BEFORE)))[:2] == [
+    assert list_spans(
+        build_periods_until(LAST, with_state(build_periods_until(LAST)[:1], ReportState.BEFORE))
+    )[:2] == [
         ("Tidigare rapporter", "2024-03-01 – 2024-06-30"),
         ("Lägesrapport 2", "2024-07-01 – 2024-12-31"),
     ]

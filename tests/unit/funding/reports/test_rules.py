@@ -24,13 +24,13 @@ SPRING = Period(1, date(2024, 1, 1), date(2024, 6, 30), date(2024, 8, 15), final
 USUAL = merge_with_default_choices(())
 
 
-def sheet(answers, **around):
-    given = {"happened": "Mycket.", "new-women": 0, **answers}
-    return replace(Sheet(SPRING, True, USUAL, answers=given), **around)
+def build_sheet(answers, **overrides):
+    all_answers = {"happened": "Mycket.", "new-women": 0, **answers}
+    return replace(Sheet(SPRING, True, USUAL, answers=all_answers), **overrides)
 
 
-def wrong(one):
-    return [SENTENCES[fault.code].format_map(fault.details) for fault in check_report(one)]
+def list_error_messages(report_sheet):
+    return [SENTENCES[fault.code].format_map(fault.details) for fault in check_report(report_sheet)]
 
 
 def women(new=0, work=0, health=0):
@@ -44,21 +44,26 @@ def women(new=0, work=0, health=0):
 
 
 def test_rule_flow_nobody_ends_who_was_not_there():
-    earlier = [sheet({**women(5, 1), "carried-women": 2, "carried-men": 9}).counts]
-    assert wrong(sheet(women(1, 7), earlier=earlier)) == []
-    assert wrong(sheet({**women(1, 8), "carried-women": 50}, earlier=earlier)) == [
-        "Kvinnor: 8 har avslutats, men bara 7 har deltagit under perioden."
-    ]
+    earlier = [build_sheet({**women(5, 1), "carried-women": 2, "carried-men": 9}).counts]
+    assert list_error_messages(build_sheet(women(1, 7), earlier=earlier)) == []
+    assert list_error_messages(
+        build_sheet({**women(1, 8), "carried-women": 50}, earlier=earlier)
+    ) == ["Kvinnor: 8 har avslutats, men bara 7 har deltagit under perioden."]
 
 
 def test_rule_flow_a_correction_leaves_enough_for_each_later_report():
-    later = [sheet(women(0, 5)).counts, sheet(women(20)).counts]
-    assert wrong(sheet(women(5), later=later)) == []
-    assert "senare rapporter redovisar 2 fler avslutade" in wrong(sheet(women(3), later=later))[0]
+    later = [build_sheet(women(0, 5)).counts, build_sheet(women(20)).counts]
+    assert list_error_messages(build_sheet(women(5), later=later)) == []
+    assert (
+        "senare rapporter redovisar 2 fler avslutade"
+        in list_error_messages(build_sheet(women(3), later=later))[0]
+    )
 
 
 def test_rule_ends_reasons_add_up_for_each_gender():
-    assert wrong(sheet({**women(5, 2), "ended-women": 3, "why-work-men": 1})) == [
+    assert list_error_messages(
+        build_sheet({**women(5, 2), "ended-women": 3, "why-work-men": 1})
+    ) == [
         (
             "Kvinnor: avslutade är 3, men summan av orsakerna är 2. Det saknas 1. Använd Okänd "
             "om ni inte vet."
@@ -71,8 +76,8 @@ def test_a_breakdown_that_has_ended_is_asked_for_only_where_it_is_answered():
     choices = merge_with_default_choices(
         [BreakdownChoice("work", Listing.REASON, "Arbete", last_year=2023)]
     )
-    assert "why-work-men" not in sheet(women(1), choices=choices).questions
-    assert "why-work-men" in sheet(women(1, 1), choices=choices).questions
+    assert "why-work-men" not in build_sheet(women(1), choices=choices).questions
+    assert "why-work-men" in build_sheet(women(1, 1), choices=choices).questions
 
 
 @pytest.mark.parametrize(
@@ -114,14 +119,14 @@ def test_a_plain_target_is_compared_with_the_result(target, result, met):
 
 def test_rule_goal_each_has_a_result_a_miss_a_comment_and_none_stays_open():
     goals = [{"goal": "Fler i arbete", "target": "40 %"}]
-    [key] = sheet({}, agreed_goals=goals).goals
+    [key] = build_sheet({}, agreed_goals=goals).goals
 
-    def of(period=SPRING, **said):
-        answers = {f"{key}-{name}": value for name, value in said.items()}
-        return sheet(women(20, 2, 16) | answers, agreed_goals=goals, period=period)
+    def build_goal_sheet(period=SPRING, **goal_answers):
+        answers = {f"{key}-{name}": value for name, value in goal_answers.items()}
+        return build_sheet(women(20, 2, 16) | answers, agreed_goals=goals, period=period)
 
-    def codes(**said):
-        return [one.code for one in check_report(of(**said))]
+    def codes(**goal_answers):
+        return [fault.code for fault in check_report(build_goal_sheet(**goal_answers))]
 
     assert codes() == ["goal.no_result", "goal.no_verdict"]
     assert codes(result="11 %", verdict="missed") == ["goal.per_cent", "goal.no_comment"]
@@ -133,23 +138,25 @@ def test_rule_goal_each_has_a_result_a_miss_a_comment_and_none_stays_open():
     )
     assert "goal.no_verdict" in codes(period=replace(SPRING, final=True), verdict="open")
     again = recompute_goal(
-        of(measure="work", verdict="missed").outcome(key), sheet(women(20, 3, 15)).counts, USUAL
+        build_goal_sheet(measure="work", verdict="missed").outcome(key),
+        build_sheet(women(20, 3, 15)).counts,
+        USUAL,
     )
     assert (again.value, again.verdict) == (3, "missed")
-    assert of(measure="participants").result(key).words == "20 deltagare"
+    assert build_goal_sheet(measure="participants").result(key).words == "20 deltagare"
     assert (
-        describe_goals_reached([of(verdict="open").outcome(key)])
+        describe_goals_reached([build_goal_sheet(verdict="open").outcome(key)])
         == "0 av 1 uppnådda, 1 återstår att bedöma"
     )
 
 
 def test_money_that_was_used_stays_when_its_line_is_moved():
     granted = [GrantedLine("Lokal", 2024, 500_00), GrantedLine("Lokal", 2025, 500_00)]
-    [name] = sheet({}, granted=granted).lines
-    first = sheet({name: 300_00, "forecast": 299_00}, granted=granted)
-    assert [one.code for one in check_report(first)] == ["report.forecast"]
-    assert name in sheet({}, sent=first.counts).lines
-    over, lower = iter_money_warnings(sheet({name: 200_00}, earlier=[first.counts]))
+    [name] = build_sheet({}, granted=granted).lines
+    first = build_sheet({name: 300_00, "forecast": 299_00}, granted=granted)
+    assert [fault.code for fault in check_report(first)] == ["report.forecast"]
+    assert name in build_sheet({}, sent=first.counts).lines
+    over, lower = iter_money_warnings(build_sheet({name: 200_00}, earlier=[first.counts]))
     assert "200\xa0kr mer än beviljat" in over
     assert "lägre än förra rapportens 300" in lower
     assert first.carry_over_answers(first.answers, date(2024, 6, 30)) == {}
@@ -157,7 +164,7 @@ def test_money_that_was_used_stays_when_its_line_is_moved():
 
 
 @pytest.mark.parametrize(
-    ("parts", "shown"),
+    ("parts", "expected"),
     [
         ((5, 0, 20), (5, 0, 20, 25)),
         ((4, 9, 20), (None, None, 20, 33)),
@@ -166,30 +173,35 @@ def test_money_that_was_used_stays_when_its_line_is_moved():
         ((2, 0, 0), (None, 0, 0, None)),
     ],
 )
-def test_rule_small_hides_the_group_and_what_would_reveal_it(parts, shown):
+def test_rule_small_hides_the_group_and_what_would_reveal_it(parts, expected):
     cells = dict(enumerate((*parts, sum(parts))))
-    assert tuple(hide_small_groups(cells, [(3, [0, 1, 2])], 5).values()) == shown
+    assert tuple(hide_small_groups(cells, [(3, [0, 1, 2])], 5).values()) == expected
 
 
 def test_rule_small_neither_the_total_nor_the_rest_gives_anybody_away():
-    counts = {1: sheet(women(40, 2, 16)).counts, 2: sheet(women(40, 10, 10)).counts}
-    found = compute_participant_results(counts, USUAL, least=5)
-    assert [one["to_work"] for one in (*found.lines.values(), found.whole)] == [None, None, 12]
-    all_but_one = compute_participant_results({1: sheet(women(40, 12, 1)).counts}, USUAL, least=5)
+    counts = {1: build_sheet(women(40, 2, 16)).counts, 2: build_sheet(women(40, 10, 10)).counts}
+    masked = compute_participant_results(counts, USUAL, least=5)
+    assert [line["to_work"] for line in (*masked.lines.values(), masked.whole)] == [None, None, 12]
+    all_but_one = compute_participant_results(
+        {1: build_sheet(women(40, 12, 1)).counts}, USUAL, least=5
+    )
     assert (all_but_one.whole["ended"], all_but_one.whole["to_work"]) == (13, None)
     assert not all_but_one.reasons
     assert "arbete" not in all_but_one.summary()
 
 
 def test_rule_small_a_nought_does_not_tell_how_it_went_for_a_few():
-    counts = {1: sheet(women(40, 0, 2)).counts, 2: sheet(women(40, 10, 10)).counts}
-    found = compute_participant_results(counts, USUAL, least=5)
-    assert [one["to_work"] for one in (*found.lines.values(), found.whole)] == [None, None, 10]
+    counts = {1: build_sheet(women(40, 0, 2)).counts, 2: build_sheet(women(40, 10, 10)).counts}
+    masked = compute_participant_results(counts, USUAL, least=5)
+    assert [line["to_work"] for line in (*masked.lines.values(), masked.whole)] == [None, None, 10]
 
 
 def test_rule_small_the_sentences_say_no_more_than_the_table():
-    assert compute_participant_results({1: sheet(women(2)).counts}, USUAL, least=5).summary() == ""
+    assert (
+        compute_participant_results({1: build_sheet(women(2)).counts}, USUAL, least=5).summary()
+        == ""
+    )
     one_man = compute_participant_results(
-        {1: sheet(women(20) | {"new-men": 1}).counts}, USUAL, least=5
+        {1: build_sheet(women(20) | {"new-men": 1}).counts}, USUAL, least=5
     )
     assert one_man.summary() == "Rapporterna omfattar 21 deltagare."

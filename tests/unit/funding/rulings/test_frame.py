@@ -18,19 +18,31 @@ def test_rule_frame_room_is_frame_less_decided_and_reserved():
         here={2017: 400, 2018: 30},
         here_reserved={2017: 200},
     )
-    one, two, three, four = compute_frame_years(facts, first=2017)
-    assert (one.room, one.if_agenda, one.if_here) == (450, 450, 250)
-    assert one.elsewhere == 0  # what is reserved is for the application itself
-    assert one.if_here == one.frame - one.decided - one.elsewhere - one.on_agenda - one.here
-    assert (two.room, two.if_agenda, two.if_here) == (100, 20, -10)
-    assert (one.warning, two.warning, three.warning, four.warning) == ("", "Räcker inte", "", "")
+    first_year, second_year, third_year, fourth_year = compute_frame_years(facts, first=2017)
+    assert (first_year.room, first_year.if_agenda, first_year.if_here) == (450, 450, 250)
+    assert first_year.elsewhere == 0  # what is reserved is for the application itself
+    assert (
+        first_year.if_here
+        == first_year.frame
+        - first_year.decided
+        - first_year.elsewhere
+        - first_year.on_agenda
+        - first_year.here
+    )
+    assert (second_year.room, second_year.if_agenda, second_year.if_here) == (100, 20, -10)
+    assert (first_year.warning, second_year.warning, third_year.warning, fourth_year.warning) == (
+        "",
+        "Räcker inte",
+        "",
+        "",
+    )
 
 
 def test_rule_frame_shows_this_year_the_next_three_and_what_is_asked_for():
     """Rule FRAME."""
-    found = compute_frame_years(FrameFacts(), first=2017, years={2023})
-    assert [one.year for one in found] == [2017, 2018, 2019, 2020, 2023]
-    assert [one.room for one in found] == [None] * 5
+    years = compute_frame_years(FrameFacts(), first=2017, years={2023})
+    assert [frame_year.year for frame_year in years] == [2017, 2018, 2019, 2020, 2023]
+    assert [frame_year.room for frame_year in years] == [None] * 5
 
 
 @pytest.mark.parametrize(

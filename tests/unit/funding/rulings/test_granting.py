@@ -49,8 +49,8 @@ def test_costs_that_the_association_pays_are_the_lines_when_they_add_up():
         AppliedLine(1, "Personal", {2017: 3}),
         AppliedLine(2, "Lokal i Älvby", {2017: 1, 2018: 2}),
     )
-    (one,) = build_applied_lines(ApplicationBudget(costs=costs, applied={2017: 4}))
-    assert one.text == "Medfinansiering"
+    (line,) = build_applied_lines(ApplicationBudget(costs=costs, applied={2017: 4}))
+    assert line.text == "Medfinansiering"
 
 
 def test_what_nobody_is_chosen_to_pay_is_a_line_beside_the_others():
@@ -84,8 +84,8 @@ def test_what_nobody_is_chosen_to_pay_is_a_line_beside_the_others():
 )
 def test_rule_part_each_line_and_year_is_held_by_itself(amounts, codes):
     """Rule PART."""
-    found = check_amounts(TWO, amounts)
-    assert [error.code for error in found.values()] == codes
+    errors = check_amounts(TWO, amounts)
+    assert [error.code for error in errors.values()] == codes
 
 
 @pytest.mark.parametrize(
@@ -140,7 +140,7 @@ def test_what_a_kind_has_no_use_for_is_left_out():
 
 
 @pytest.mark.parametrize(
-    ("ruling", "matter", "lines", "said"),
+    ("ruling", "matter", "lines", "expected_clauses"),
     [
         (
             Ruling(DecisionKind.GRANT, get_full_amounts(WHOLE)),
@@ -224,8 +224,8 @@ def test_what_a_kind_has_no_use_for_is_left_out():
         ),
     ],
 )
-def test_a_ruling_is_said_in_official_swedish(ruling, matter, lines, said):
-    assert list(build_clauses(ruling, matter, lines)) == said
+def test_a_ruling_is_said_in_official_swedish(ruling, matter, lines, expected_clauses):
+    assert list(build_clauses(ruling, matter, lines)) == expected_clauses
 
 
 @pytest.mark.parametrize(
@@ -252,7 +252,7 @@ def test_parts_of_sentences():
 
 
 @pytest.mark.parametrize(
-    ("matter", "ore", "said"),
+    ("matter", "ore", "expected_text"),
     [
         (MATTER, 100, "ansöker om 1\xa0kr i medfinansiering för insatsen Vägen ut under perioden"),
         (Matter("A", "B"), 0, "A ansöker om beslut för insatsen B."),
@@ -268,14 +268,14 @@ def test_parts_of_sentences():
         ),
     ],
 )
-def test_what_is_asked_for_is_said_above_the_proposal(matter, ore, said):
-    assert said in describe_application(matter, ore)
+def test_what_is_asked_for_is_said_above_the_proposal(matter, ore, expected_text):
+    assert expected_text in describe_application(matter, ore)
 
 
 def test_costs_that_nobody_else_pays_are_lines_of_their_own():
     costs = (Cost("staff", amounts={"2017": 700}), Cost("travel", amounts={"2017": 300}))
     lines = build_applied_lines(ApplicationBudget(("2017",), costs, applied={2017: 1_000}))
-    assert [one.text for one in lines] == ["Personal", "Resor och logi"]
+    assert [line.text for line in lines] == ["Personal", "Resor och logi"]
 
 
 def test_a_change_of_content_without_money_is_asked_for_as_a_change():

@@ -81,7 +81,7 @@ def test_costs_and_financing_add_up_as_in_the_workbook(row):
     budget = budgets()[name]
 
     assert budget.total_cost == ore(costs)
-    assert sum(one.ore for one in budget.financing) == ore(others)
+    assert sum(entry.ore for entry in budget.financing) == ore(others)
     assert budget.total_applied == ore(applied)
     assert budget.total_financing == ore(financing)
     assert budget.total_cost - budget.total_financing == ore(difference)
@@ -89,20 +89,20 @@ def test_costs_and_financing_add_up_as_in_the_workbook(row):
     assert read_budget(serialize_budget(budget)) == budget
 
 
-def by_name(sheet: str) -> Iterator[tuple[str, dict[str, int]]]:
-    found: dict[str, dict[str, int]] = defaultdict(dict)
+def read_amounts_by_example(sheet: str) -> Iterator[tuple[str, dict[str, int]]]:
+    amounts_by_example: dict[str, dict[str, int]] = defaultdict(dict)
     for name, key, amount in sheets()[sheet]:
-        found[name][key] = ore(amount)
-    return iter(found.items())
+        amounts_by_example[name][key] = ore(amount)
+    return iter(amounts_by_example.items())
 
 
 def test_every_category_sums_as_in_the_workbook():
-    for name, sums in by_name("Per kategori"):
+    for name, sums in read_amounts_by_example("Per kategori"):
         assert budgets()[name].by_category() == sums, name
 
 
 def test_every_period_sums_as_in_the_workbook():
-    for name, sums in by_name("Per period"):
+    for name, sums in read_amounts_by_example("Per period"):
         assert budgets()[name].by_period() == sums, name
 
 
@@ -116,7 +116,9 @@ def test_what_is_applied_for_follows_the_lines_where_the_association_alone_pays(
     assert sum(get_full_amounts(lines).values()) == budget.total_applied
 
 
-def cases(name: str) -> tuple[tuple[AppliedLine, ...], dict[tuple[int, int], int], list[bool]]:
+def read_partial_grant_example(
+    name: str,
+) -> tuple[tuple[AppliedLine, ...], dict[tuple[int, int], int], list[bool]]:
     rows = [row for row in sheets()["Delvis bifall"] if row[0] == name]
     years: dict[int, dict[int, int]] = defaultdict(dict)
     for _, year, position, applied, _, _ in rows:
@@ -129,7 +131,7 @@ def cases(name: str) -> tuple[tuple[AppliedLine, ...], dict[tuple[int, int], int
 @pytest.mark.parametrize("row", sheets()["Delvis bifall, facit"], ids=lambda row: row[0])
 def test_rule_part_a_grant_in_part_is_less_in_all_and_never_more_on_a_line(row):
     name, applied, granted, all_lines, in_part = row
-    lines, amounts, allowed = cases(name)
+    lines, amounts, allowed = read_partial_grant_example(name)
     ruling = Ruling(DecisionKind.GRANT_IN_PART, amounts)
 
     assert sum(get_full_amounts(lines).values()) == ore(applied)
@@ -156,7 +158,9 @@ def test_rule_frame_the_room_is_what_the_workbook_says(row):
         here_reserved={year: ore(here_reserved)},
     )
 
-    found = compute_frame_years(facts, first=year)[0]
+    frame_year = compute_frame_years(facts, first=year)[0]
 
-    assert [found.room, found.if_agenda, found.if_here] == [ore(amount) for amount in row[8:]]
-    assert bool(found.warning) is (min(ore(amount) for amount in row[8:]) < 0)
+    assert [frame_year.room, frame_year.if_agenda, frame_year.if_here] == [
+        ore(amount) for amount in row[8:]
+    ]
+    assert bool(frame_year.warning) is (min(ore(amount) for amount in row[8:]) < 0)

@@ -9,16 +9,16 @@ from app.kernel.core.actor import Actor, Role, allow_anyone, has_role, is_signed
 from app.kernel.core.hooks import Hook
 
 
-def person(*held: Role) -> Actor:
-    return Actor(1, 1, "Åsa Öberg", frozenset((role, 1) for role in held))
+def person(*held_roles: Role) -> Actor:
+    return Actor(1, 1, "Åsa Öberg", frozenset((role, 1) for role in held_roles))
 
 
-def large(_actor, obj):
+def is_large(_actor, obj):
     return obj == "large"
 
 
 def test_every_predicate_of_one_grant_must_hold():
-    needed = permission("x", (has_role(Role.CHAIR), large), has_role(Role.DIRECTOR))
+    needed = permission("x", (has_role(Role.CHAIR), is_large), has_role(Role.DIRECTOR))
 
     assert needed.allows(person(Role.DIRECTOR))
     assert needed.allows(person(Role.CHAIR), "large")
@@ -38,7 +38,7 @@ def test_signed_in_is_not_anyone():
 
 
 @pytest.mark.parametrize(
-    ("predicate", "held"),
+    ("predicate", "expected_roles"),
     [
         (roles.is_office, {Role.DIRECTOR, Role.ADMINISTRATOR}),
         (roles.is_board, {Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE}),
@@ -46,8 +46,8 @@ def test_signed_in_is_not_anyone():
         (roles.is_preparatory_member, {Role.MEMBER}),
     ],
 )
-def test_each_group_holds_its_roles_and_no_others(predicate, held):
-    assert {role for role in Role if predicate(person(role), None)} == held
+def test_each_group_holds_its_roles_and_no_others(predicate, expected_roles):
+    assert {role for role in Role if predicate(person(role), None)} == expected_roles
 
 
 def test_an_actor_may_what_the_permission_allows():

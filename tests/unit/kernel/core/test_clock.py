@@ -20,7 +20,7 @@ def test_today_is_the_swedish_day_also_after_midnight_there(clock):
     assert kernel_clock.today() == date(2017, 2, 24)
 
 
-def test_a_stopped_clock_stands_still_and_goes_on_afterwards():
+def test_frozen_clock_is_constant_and_resumes_afterwards():
     moment = datetime(2017, 2, 24, 9, 0, tzinfo=UTC)
 
     with kernel_clock.frozen_at(moment):

@@ -25,13 +25,13 @@ def test_a_clock_that_jumps_is_believed_again_after_an_hour() -> None:
     assert after(60, ahead=2)  # set by a time server
 
 
-def test_a_process_that_has_just_begun_cannot_tell_a_standstill() -> None:
+def test_detector_is_not_settled_in_its_first_hour() -> None:
     counter = [5.0]
-    pace = ClockJumpDetector(lambda: counter[0], lambda: counter[0])
+    detector = ClockJumpDetector(lambda: counter[0], lambda: counter[0])
 
-    assert not pace.is_settled()
+    assert not detector.is_settled()
     counter[0] += HOUR
-    assert pace.is_settled()
+    assert detector.is_settled()
 
 
 def test_this_machine_has_a_counter_to_hold_its_clock_against() -> None:

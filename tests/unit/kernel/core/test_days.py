@@ -12,7 +12,7 @@ from app.kernel.core.days import MeetingDate, date_slug, format_meeting_number
 from app.kernel.http import ui
 
 
-def test_it_is_a_date_that_knows_its_address():
+def test_meeting_date_is_a_date_with_a_slug():
     second = MeetingDate.from_slug("2017-02-24-2")
 
     assert second == date(2017, 2, 24)
@@ -23,13 +23,13 @@ def test_it_is_a_date_that_knows_its_address():
     assert copy.copy(second) == second
 
 
-def test_two_meetings_of_a_day_are_told_apart_as_keys():
+def test_two_meetings_on_one_day_are_distinct_keys():
     first, second = MeetingDate.from_slug("2017-02-24"), MeetingDate.from_slug("2017-02-24-2")
-    remembered = lru_cache(date_slug)
+    cached_slug = lru_cache(date_slug)
 
     assert first != second
     assert first == MeetingDate.from_slug("2017-02-24")
-    assert [remembered(first), remembered(second)] == ["2017-02-24", "2017-02-24-2"]
+    assert [cached_slug(first), cached_slug(second)] == ["2017-02-24", "2017-02-24-2"]
 
 
 @pytest.mark.parametrize(

@@ -8,22 +8,26 @@ from app.kernel.core import errors, money
 from app.kernel.core.errors import DomainError, EditConflict
 
 
-def test_a_code_becomes_its_sentence_with_details(monkeypatch):
+def test_error_code_is_formatted_with_its_details(monkeypatch):
     monkeypatch.setattr(errors, "_sentences", {"letter.long": "Högst {limit} tecken."})
 
     assert errors.format_error(DomainError("letter.long", limit=30)) == "Högst 30 tecken."
 
 
 def test_reasons_are_looked_up_in_turn(monkeypatch):
-    known = {"transition.blocked": "Nej: {reasons}", "a.b": "Det saknas en dag.", "c.d": "Och tid."}
-    monkeypatch.setattr(errors, "_sentences", known)
+    messages = {
+        "transition.blocked": "Nej: {reasons}",
+        "a.b": "Det saknas en dag.",
+        "c.d": "Och tid.",
+    }
+    monkeypatch.setattr(errors, "_sentences", messages)
     error = DomainError("transition.blocked", reasons=["a.b", "c.d"])
 
     assert errors.format_error(error) == "Nej: Det saknas en dag. Och tid."
     assert errors.format_reasons(error) == ["Det saknas en dag.", "Och tid."]
 
 
-def test_an_error_without_reasons_is_one_sentence():
+def test_error_without_reasons_gives_one_message():
     errors.register_messages(money.SENTENCES)
 
     assert errors.format_reasons(DomainError("money.unreadable")) == [
@@ -31,7 +35,7 @@ def test_an_error_without_reasons_is_one_sentence():
     ]
 
 
-def test_one_code_has_one_sentence():
+def test_code_cannot_be_registered_with_two_messages():
     errors.register_messages(money.SENTENCES)
 
     with pytest.raises(ValueError, match="two sentences"):

@@ -43,7 +43,7 @@ def test_an_allowed_event_leads_to_its_target():
     assert MACHINE.next_state(State.DRAFT, Event.SEND, Facts()) == State.SENT
 
 
-def test_every_unmet_reason_is_told_at_once():
+def test_all_blocking_reasons_are_reported_together():
     facts = Facts(has_items=False, has_recipients=False)
 
     with pytest.raises(DomainError) as refusal:
@@ -73,7 +73,7 @@ def test_two_transitions_from_the_same_state_on_the_same_event_are_a_mistake():
         StateMachine("letter", State.DRAFT, [SEND, SEND])
 
 
-def test_the_table_draws_itself():
+def test_machine_renders_as_mermaid():
     assert MACHINE.to_mermaid() == (
         "stateDiagram-v2\n    [*] --> draft\n    draft --> sent: send\n"
     )

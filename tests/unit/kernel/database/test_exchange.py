@@ -14,11 +14,11 @@ from app.kernel.database.exchange.transfer import Importer, export_file, parse_f
 from app.kernel.text.json_files import ImportRefused
 
 
-class Own(DeclarativeBase):
+class SampleBase(DeclarativeBase):
     """Models of this test's own."""
 
 
-class Letter(Own):
+class Letter(SampleBase):
     """A letter."""
 
     __tablename__ = "letter"
@@ -28,7 +28,7 @@ class Letter(Own):
     secret: Mapped[str] = mapped_column(default="")
 
 
-class Copy(Own):
+class Copy(SampleBase):
     """Who gets a copy."""
 
     __tablename__ = "copy"
@@ -38,7 +38,7 @@ class Copy(Own):
     name: Mapped[str]
 
 
-class Stamp(Own):
+class Stamp(SampleBase):
     """Points at a letter that its file cannot name."""
 
     __tablename__ = "stamp"
@@ -63,18 +63,18 @@ LETTER = Format(
 @pytest.fixture
 def session():
     engine = create_engine("sqlite://")
-    Own.metadata.create_all(engine)
+    SampleBase.metadata.create_all(engine)
     with Session(engine) as opened:
         yield opened
 
 
-def kept(session, row: Letter) -> Letter:
+def save_row(session, row: Letter) -> Letter:
     session.add(row)
     session.flush()
     return row
 
 
-def refusal(session, **changes) -> str:
+def get_import_error(session, **changes) -> str:
     document = {"format": "letter", "letter": {"subject": "Hej"}, **changes}
     with pytest.raises(ImportRefused) as refused:
         parse_file(session, LETTER, json.dumps(document).encode())
@@ -82,7 +82,7 @@ def refusal(session, **changes) -> str:
 
 
 def test_every_column_is_written_but_what_has_a_reason(session):
-    row = kept(session, Letter(subject="Hej", remark="Läs", secret="kod"))
+    row = save_row(session, Letter(subject="Hej", remark="Läs", secret="kod"))
 
     assert json.loads(export_file(session, LETTER, row)) == {
         "format": "letter",
@@ -91,17 +91,17 @@ def test_every_column_is_written_but_what_has_a_reason(session):
     }
 
 
-def test_what_a_file_lacks_means_what_a_new_row_has(session):
+def test_missing_columns_get_their_defaults(session):
     content = b'{"format": "letter", "letter": {"subject": "Hej"}}'
 
-    made = Importer(session, None, LETTER, parse_file(session, LETTER, content)).run()
+    imported = Importer(session, None, LETTER, parse_file(session, LETTER, content)).run()
 
-    assert (made.subject, made.remark, made.secret) == ("Hej", "ingen", "")
+    assert (imported.subject, imported.remark, imported.secret) == ("Hej", "ingen", "")
 
 
 def test_what_came_later_makes_the_file_one_of_a_later_version(session):
-    row = kept(session, Letter(subject="Hej"))
-    kept(session, Copy(letter_id=row.id, name="Åsa"))
+    row = save_row(session, Letter(subject="Hej"))
+    save_row(session, Copy(letter_id=row.id, name="Åsa"))
 
     document = json.loads(export_file(session, LETTER, row))
 
@@ -117,19 +117,19 @@ NEWER = replace(
 
 
 @pytest.mark.parametrize(
-    ("remark", "version", "said"),
+    ("remark", "version", "expected_fields"),
     [("ingen", 1, {}), ("", 2, {"remark": ""}), ("Läs", 2, {"remark": "Läs"})],
 )
 def test_a_later_column_is_left_out_only_where_its_absence_means_the_same(
-    session, remark, version, said
+    session, remark, version, expected_fields
 ):
-    row = kept(session, Letter(subject="Hej", remark=remark))
+    row = save_row(session, Letter(subject="Hej", remark=remark))
 
     content = export_file(session, NEWER, row)
 
     document = json.loads(content)
     assert document["version"] == version
-    assert document["letter"] == {"subject": "Hej", "secret": ""} | said
+    assert document["letter"] == {"subject": "Hej", "secret": ""} | expected_fields
     assert (
         Importer(session, None, NEWER, parse_file(session, NEWER, content)).run().remark == remark
     )
@@ -142,7 +142,7 @@ def test_a_list_within_a_row_may_come_later_too(session):
 
 
 @pytest.mark.parametrize(
-    ("changes", "said"),
+    ("changes", "expected_error"),
     [
         ({"version": 3}, "$.version: väntade 2, fann 3. Filen är skriven av en nyare Klubba."),
         ({"format": "song", "letter": {}}, '$.format: väntade "letter", fann "song". Läs in filen'),
@@ -152,8 +152,8 @@ def test_a_list_within_a_row_may_come_later_too(session):
         ({"copies": [{"name": "A"}, {"name": "A"}]}, "$.copies[1].name: raden finns redan i"),
     ],
 )
-def test_a_fault_is_told_with_its_place(session, changes, said):
-    assert refusal(session, **changes).startswith(said)
+def test_import_error_gives_the_json_path(session, changes, expected_error):
+    assert get_import_error(session, **changes).startswith(expected_error)
 
 
 def test_a_column_that_the_file_cannot_name_is_no_silent_loss():

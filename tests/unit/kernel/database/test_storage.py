@@ -39,25 +39,27 @@ def test_a_damaged_file_is_whole_again_when_the_same_bytes_come(tmp_path):
     assert storage.get(sha256) == b"justerat"
 
 
-def test_file_and_names_have_reached_the_disk_before_the_name_is_told(tmp_path, monkeypatch):
+def test_put_syncs_file_and_folders_before_returning(tmp_path, monkeypatch):
     flushed = []
-    really = os.fsync
+    real_fsync = os.fsync
 
     def watched(handle: int) -> None:
         flushed.append(Path(f"/proc/self/fd/{handle}").readlink())
-        really(handle)
+        real_fsync(handle)
 
     monkeypatch.setattr(os, "fsync", watched)
 
     sha256 = DiskStorage(tmp_path / "files").put(b"justerat")
 
-    kept = tmp_path / "files" / sha256[:2]
-    assert flushed[-2:] == [kept, tmp_path / "files"]
-    assert [path.parent for path in flushed].count(kept) == 1  # the file, before it got its name
+    shard_folder = tmp_path / "files" / sha256[:2]
+    assert flushed[-2:] == [shard_folder, tmp_path / "files"]
+    assert [path.parent for path in flushed].count(
+        shard_folder
+    ) == 1  # the file, before it got its name
     assert tmp_path in flushed
 
 
-def test_a_missing_file_is_told(tmp_path):
+def test_missing_file_raises(tmp_path):
     with pytest.raises(FileNotFoundError):
         DiskStorage(tmp_path).get("0" * 64)
 
@@ -113,8 +115,8 @@ def test_a_large_file_is_kept_and_read_a_little_at_a_time(tmp_path):
         sha256 = storage.put_file(file)
         assert storage.put_file(file) == sha256
 
-    with storage.open(sha256) as kept:
-        assert kept.read(5) == b"%PDF-"
+    with storage.open(sha256) as stored_file:
+        assert stored_file.read(5) == b"%PDF-"
 
 
 def test_a_file_that_has_been_changed_is_not_opened(tmp_path):

@@ -16,7 +16,7 @@ from app.kernel.database.storage import DiskProblem
 
 
 @pytest.mark.parametrize(
-    ("number", "found"),
+    ("error_number", "expected_problem"),
     [
         (errno.ENOSPC, DiskProblem.FULL),
         (errno.EDQUOT, DiskProblem.FULL),
@@ -28,11 +28,13 @@ from app.kernel.database.storage import DiskProblem
         (errno.ECONNREFUSED, None),
     ],
 )
-def test_the_number_of_the_system_tells_what_is_the_matter(number, found):
-    assert storage.diagnose_error(OSError(number, os.strerror(number))) is found
+def test_errno_maps_to_a_disk_problem(error_number, expected_problem):
+    assert (
+        storage.diagnose_error(OSError(error_number, os.strerror(error_number))) is expected_problem
+    )
 
 
-def test_a_full_disk_is_told_through_what_it_led_to():
+def test_full_disk_is_diagnosed_through_the_exception_chain():
     def write():
         try:
             with Path("/dev/full").open("wb", buffering=0) as file:
@@ -47,7 +49,7 @@ def test_a_full_disk_is_told_through_what_it_led_to():
     assert storage.diagnose_error(ValueError("a date")) is None
 
 
-def test_a_full_database_is_told_as_sqlalchemy_gives_it(tmp_path):
+def test_full_database_is_diagnosed_from_the_sqlalchemy_error(tmp_path):
     engine = create_engine(f"sqlite:///{tmp_path / 'x.sqlite3'}")
     with engine.connect() as connection:
         connection.execute(text("CREATE TABLE x (y)"))
@@ -59,7 +61,7 @@ def test_a_full_database_is_told_as_sqlalchemy_gives_it(tmp_path):
     assert storage.diagnose_error(caught.value, tmp_path) is DiskProblem.FULL
 
 
-def test_the_place_tells_why_a_database_could_not_be_opened(tmp_path):
+def test_unopenable_database_is_diagnosed_from_its_path(tmp_path):
     gone = tmp_path / "gone"
     with pytest.raises(sqlite3.OperationalError) as caught:
         sqlite3.connect(gone / "x.sqlite3")

@@ -13,14 +13,14 @@ LIBRARY = {
 }
 
 
-def page(source: str, **values: object) -> str:
+def render_page(source: str, **values: object) -> str:
     loader = DictLoader({**LIBRARY, "own/page.html": source})
     environment = Environment(loader=loader, autoescape=True, extensions=[ComponentsExtension])
     return environment.get_template("own/page.html").render(values)
 
 
 @pytest.mark.parametrize(
-    ("source", "values", "shown"),
+    ("source", "values", "expected_html"),
     [
         ("{{ notice(1) }}", {}, "[1]"),
         ("{{ notice(1) }}", {"notice": "a value"}, "[1]"),
@@ -30,11 +30,13 @@ def page(source: str, **values: object) -> str:
         ("{% macro notice(text) %}own{% endmacro %}{{ notice(1) }}", {}, "own"),
     ],
 )
-def test_only_what_is_called_and_not_the_templates_own_is_a_component(source, values, shown):
-    assert page(source, **values) == shown
+def test_only_what_is_called_and_not_the_templates_own_is_a_component(
+    source, values, expected_html
+):
+    assert render_page(source, **values) == expected_html
 
 
-def test_a_fault_is_told_at_its_own_line():
+def test_syntax_error_has_the_original_line_number():
     with pytest.raises(TemplateSyntaxError) as raised:
-        page("{{ notice(1) }}\n{% endif %}")
+        render_page("{{ notice(1) }}\n{% endif %}")
     assert raised.value.lineno == 2

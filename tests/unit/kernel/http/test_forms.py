@@ -49,19 +49,19 @@ def context():
         yield
 
 
-def filled(**values: str) -> Letter:
+def submit_form(**values: str) -> Letter:
     form = Letter(formdata=MultiDict({**GOOD, **values}))
     form.validate()
     return form
 
 
-def only_error(form: Letter, name: str) -> str:
+def get_only_error(form: Letter, name: str) -> str:
     assert list(form.errors) == [name]
     return form.errors[name][0]
 
 
 def test_good_values_are_read():
-    form = filled(
+    form = submit_form(
         at="9.05",
         amount="1 250,50",
         copies="7",
@@ -77,31 +77,35 @@ def test_good_values_are_read():
 
 
 def test_spaces_are_no_answer_to_what_is_required():
-    assert only_error(filled(on="  "), "on") == "Ange datum."
+    assert get_only_error(submit_form(on="  "), "on") == "Ange datum."
 
 
-def test_what_is_given_has_a_text_and_a_version_also_when_none_was_sent():
-    given = Letter.with_fields({"more": TextField("Mer")}, MultiDict(GOOD)).service_kwargs
+def test_service_kwargs_have_defaults_for_unsent_text_and_version():
+    service_kwargs = Letter.with_fields({"more": TextField("Mer")}, MultiDict(GOOD)).service_kwargs
 
-    assert (given["on"], given["amount"]) == (date(2017, 2, 24), None)
-    assert (given["heading"], given["more"], given["version"]) == ("Kallelse", "", 0)
+    assert (service_kwargs["on"], service_kwargs["amount"]) == (date(2017, 2, 24), None)
+    assert (service_kwargs["heading"], service_kwargs["more"], service_kwargs["version"]) == (
+        "Kallelse",
+        "",
+        0,
+    )
 
 
 def test_a_date_that_does_not_exist_is_refused_and_shown_again():
-    form = filled(on="2017-06-31")
+    form = submit_form(on="2017-06-31")
 
-    assert only_error(form, "on") == "Datumet 2017-06-31 finns inte. Kontrollera dag och månad."
+    assert get_only_error(form, "on") == "Datumet 2017-06-31 finns inte. Kontrollera dag och månad."
     assert 'value="2017-06-31"' in form.on()
 
 
 @pytest.mark.parametrize("text", ["igår", "20170631x"])
 def test_what_is_not_a_date_gets_an_example(text):
-    assert "till exempel 2017-02-24" in only_error(filled(on=text), "on")
+    assert "till exempel 2017-02-24" in get_only_error(submit_form(on=text), "on")
 
 
-def test_a_missing_required_value_gets_its_own_sentence():
-    assert only_error(filled(heading="  "), "heading") == "Skriv en rubrik."
-    assert only_error(filled(on=""), "on") == "Ange datum."
+def test_missing_required_value_gets_the_fields_own_message():
+    assert get_only_error(submit_form(heading="  "), "heading") == "Skriv en rubrik."
+    assert get_only_error(submit_form(on=""), "on") == "Ange datum."
 
 
 @pytest.mark.parametrize(
@@ -117,49 +121,49 @@ def test_a_missing_required_value_gets_its_own_sentence():
     ],
 )
 def test_a_bad_value_is_kept_and_gets_an_example(name, text, hint):
-    form = filled(**{name: text})
+    form = submit_form(**{name: text})
 
-    assert hint in only_error(form, name)
+    assert hint in get_only_error(form, name)
     if name != "kind":
         assert f'value="{text}"' in form[name]()
 
 
 def test_control_characters_are_made_visible_and_refused():
-    form = filled(heading="Kall\x07else\x7f")
+    form = submit_form(heading="Kall\x07else\x7f")
 
-    assert "styrtecken" in only_error(form, "heading")
+    assert "styrtecken" in get_only_error(form, "heading")
     assert form.heading.data == "Kall␇else␡"
 
 
 def test_visible_control_pictures_must_be_erased_too():
-    assert "styrtecken" in only_error(filled(body="Kall␇else"), "body")
+    assert "styrtecken" in get_only_error(submit_form(body="Kall␇else"), "body")
 
 
 def test_tabs_and_line_ends_are_no_control_characters():
-    assert filled(body="a\tb\nc").errors == {}
+    assert submit_form(body="a\tb\nc").errors == {}
 
 
 def test_a_break_within_a_paragraph_of_word_is_a_line_break_or_a_space():
-    form = filled(heading="Ett\vtvå", body="ett\vtvå\u2028tre\r\nfyra\f")
+    form = submit_form(heading="Ett\vtvå", body="ett\vtvå\u2028tre\r\nfyra\f")
 
     assert form.errors == {}
     assert (form.heading.data, form.body.data) == ("Ett två", "ett\ntvå\ntre\nfyra")
 
 
 def test_a_text_over_its_limit_is_refused_with_the_limit():
-    assert only_error(filled(heading="x" * 21), "heading") == (
+    assert get_only_error(submit_form(heading="x" * 21), "heading") == (
         "Texten är för lång. Skriv högst 20 tecken."
     )
 
 
 @pytest.mark.parametrize("text", ["", "abc", "-1"])
 def test_a_broken_version_counts_as_the_oldest(text):
-    assert filled(version=text).version.data == 0
+    assert submit_form(version=text).version.data == 0
 
 
-def test_a_refusal_stands_beside_its_field_or_in_the_summary():
+def test_domain_error_is_shown_at_its_field_or_in_the_summary():
     register_messages({"letter.taken": "Rubriken finns redan.", "letter.closed": "Det är stängt."})
-    form = filled()
+    form = submit_form()
 
     with form.catch_domain_errors():
         raise DomainError("letter.taken", field="heading")
@@ -170,7 +174,7 @@ def test_a_refusal_stands_beside_its_field_or_in_the_summary():
 
 
 def test_a_conflict_is_not_a_refusal():
-    with pytest.raises(EditConflict), filled().catch_domain_errors():
+    with pytest.raises(EditConflict), submit_form().catch_domain_errors():
         raise EditConflict([], version=2)
 
 
@@ -196,9 +200,11 @@ def test_the_stored_value_is_shown_when_nothing_was_typed():
         data={"on": date(2017, 2, 24), "at": time(9), "amount": 125_050, "copies": 0, "version": 4},
     )
 
-    shown = {name: form[name]._value() for name in ("on", "at", "amount", "copies", "version")}
+    displayed_values = {
+        name: form[name]._value() for name in ("on", "at", "amount", "copies", "version")
+    }
 
-    assert shown == {
+    assert displayed_values == {
         "on": "2017-02-24", "at": "09.00", "amount": "1\u00a0250,50", "copies": "0", "version": "4",
     }  # fmt: skip
     assert forms.clean_text(None) is None

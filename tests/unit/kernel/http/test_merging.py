@@ -29,16 +29,20 @@ def context():
         yield
 
 
-def sent(version: str, stored: dict, rows: str = "", people: str = "", kind=Plan) -> Plan:
-    posted = [(f"rows-{at}", one) for at, one in enumerate(rows)]
-    posted += [("version", version), *(("people", one) for one in people)]
-    form = kind(MultiDict(posted), data={name: list(one) for name, one in stored.items()})
+def submit_form(
+    version: str, stored: dict, rows: str = "", people: str = "", form_class=Plan
+) -> Plan:
+    posted = [(f"rows-{index}", row) for index, row in enumerate(rows)]
+    posted += [("version", version), *(("people", person) for person in people)]
+    form = form_class(
+        MultiDict(posted), data={name: list(letters) for name, letters in stored.items()}
+    )
     form.validate()
     return form
 
 
-def began(**stored: str) -> str:
-    return Plan(None, data={name: list(one) for name, one in stored.items()}).version.token
+def get_version_token(**stored: str) -> str:
+    return Plan(None, data={name: list(letters) for name, letters in stored.items()}).version.token
 
 
 @pytest.mark.parametrize(
@@ -61,20 +65,20 @@ def began(**stored: str) -> str:
     ],
 )
 def test_a_list_is_saved_only_as_one_person_wrote_it(theirs, mine, saved):
-    form = sent(began(rows="abc"), {"rows": theirs}, mine)
+    form = submit_form(get_version_token(rows="abc"), {"rows": theirs}, mine)
     assert (None if form.summary_errors else "".join(form.rows.data)) == saved
 
 
 def test_a_list_that_both_changed_is_asked_about_once():
-    form = sent(began(rows="abc"), {"rows": "xbz"}, "ybc")
+    form = submit_form(get_version_token(rows="abc"), {"rows": "xbz"}, "ybc")
     assert not form.validate()
     assert form.summary_errors[0][1].startswith("”Rader” har ändrats till ”x\nb\nz”")
-    again = sent(form.version.token, {"rows": "xbz"}, "".join(form.rows.data))
+    again = submit_form(form.version.token, {"rows": "xbz"}, "".join(form.rows.data))
     assert (again.summary_errors, again.rows.data) == ([], list("ybc"))
 
 
 def test_the_stored_rows_are_shown_to_somebody_who_removed_them_all():
-    form = sent(began(rows="a"), {"rows": "x"})
+    form = submit_form(get_version_token(rows="a"), {"rows": "x"})
     assert form.summary_errors[0][1].startswith("”Rader” har ändrats till ”x”")
 
 
@@ -83,7 +87,7 @@ def test_the_stored_rows_are_shown_to_somebody_who_removed_them_all():
     [("ab", "a", "ab"), ("a", "c", "c"), ("ab", "ac", None), ("", "ac", None), ("b", "c", None)],
 )
 def test_ticks_are_one_value(theirs, mine, saved):
-    form = sent(began(people="a"), {"people": theirs}, people=mine)
+    form = submit_form(get_version_token(people="a"), {"people": theirs}, people=mine)
     assert (None if form.summary_errors else "".join(form.people.data)) == saved
 
 
@@ -91,7 +95,9 @@ def test_a_field_that_has_come_since_keeps_what_is_stored():
     class Longer(Plan):
         more = MultiCheckboxField("Fler", choices={"d": "D"})
 
-    form = sent(began(rows="a"), {"rows": "a", "more": "d"}, "b", kind=Longer)
+    form = submit_form(
+        get_version_token(rows="a"), {"rows": "a", "more": "d"}, "b", form_class=Longer
+    )
     assert (form.rows.data, form.more.data) == (["b"], ["d"])
 
 

@@ -35,7 +35,7 @@ def test_each_state_has_its_words(row, sentence):
     assert derive_status(*row).sentence == sentence
 
 
-def test_a_letter_without_an_answer_is_neither_sent_nor_refused():
+def test_unacknowledged_email_has_uncertain_status():
     assert derive_status(None, NOW, UNCERTAIN_NOTE).word == "Oklart om det kom fram"
 
 
@@ -53,13 +53,13 @@ def test_what_earlier_versions_noted_is_read_as_an_answer(noted):
 
 
 def test_a_summary_counts_as_sent_only_what_has_left():
-    letters = (
+    statuses = (
         [derive_status(NOW, None, None)] * 12
         + [derive_status(None, NOW, "Full.")] * 2
         + [derive_status(None, None, "")]
     )
 
-    assert summarize(letters) == "12 av 15 meddelanden har gått iväg, 2 kom inte fram"
+    assert summarize(statuses) == "12 av 15 meddelanden har gått iväg, 2 kom inte fram"
     assert (
         summarize([derive_status(NOW, None, SAVED_AS_FILE_NOTE)] * 15)
         == "0 av 15 meddelanden har gått iväg, 15 finns bara som fil"

@@ -12,7 +12,7 @@ from app.kernel.ops.backup_database import build_conninfo, filter_script
 
 @pytest.mark.slow  # the first one loads the driver
 @pytest.mark.parametrize(
-    ("address", "told", "password"),
+    ("address", "expected_conninfo", "password"),
     [
         ("bo:p%40ss%2Ford%25@db:5433/k", "user=bo host=db port=5433 dbname=k", "p@ss/ord%"),
         ("/k?host=/run/postgresql", "host=/run/postgresql dbname=k", None),
@@ -20,12 +20,12 @@ from app.kernel.ops.backup_database import build_conninfo, filter_script
         ("/k?host=a:1&host=b:2", "host=a,b port=1,2 dbname=k", None),
     ],
 )
-def test_the_whole_address_is_honoured(address, told, password, monkeypatch):
+def test_conninfo_includes_every_part_of_the_url(address, expected_conninfo, password, monkeypatch):
     monkeypatch.delenv("PGPASSWORD", raising=False)
 
-    given, environment = build_conninfo(make_engine(f"postgresql+psycopg://{address}"))
+    conninfo, environment = build_conninfo(make_engine(f"postgresql+psycopg://{address}"))
 
-    assert set(given.split()) == set(told.split())
+    assert set(conninfo.split()) == set(expected_conninfo.split())
     assert environment.get("PGPASSWORD") == password
 
 

@@ -11,7 +11,7 @@ from app.kernel.text.cleaning import clean_line, clean_text, fold_for_search, sp
 
 
 @pytest.mark.parametrize(
-    ("typed", "kept"),
+    ("typed", "expected"),
     [
         ("A\u030aberg", "Åberg"),
         ("Åberg\u200b", "Åberg"),
@@ -21,8 +21,8 @@ from app.kernel.text.cleaning import clean_line, clean_text, fold_for_search, sp
         ("\U0001f468\u200d\U0001f469", "\U0001f468\u200d\U0001f469"),
     ],
 )
-def test_what_nobody_sees_is_not_kept_and_letters_are_composed(typed, kept):
-    assert clean_text(typed) == kept
+def test_invisible_characters_are_removed_and_letters_composed(typed, expected):
+    assert clean_text(typed) == expected
 
 
 def test_a_field_of_one_line_has_one_line():

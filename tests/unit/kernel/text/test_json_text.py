@@ -20,12 +20,12 @@ class Endless(RawIOBase):
     def read(self, size: int = -1) -> bytes:
         """Give as much as is asked for; nobody can ask for all of it."""
         assert size > 0
-        found = self._start + self._more * (size // len(self._more))
+        chunk = self._start + self._more * (size // len(self._more))
         self._start = b""
-        return found[:size]
+        return chunk[:size]
 
 
-def refused(source) -> str:
+def get_load_error(source) -> str:
     with pytest.raises(ImportRefused) as refusal:
         load(source)
     [problem] = refusal.value.problems
@@ -33,7 +33,7 @@ def refused(source) -> str:
 
 
 @pytest.mark.parametrize(
-    ("start", "more", "said"),
+    ("start", "more", "expected_error"),
     [
         (b'{"rows": [', b'{"a": 1, "b": "text"},', "filen har för många uppgifter."),
         (b'{"text": "', b"ord ", "filen innehåller för mycket text."),
@@ -42,12 +42,14 @@ def refused(source) -> str:
         (b"", b"[", "filen innehåller för mycket text."),
     ],
 )
-def test_what_is_too_large_is_refused_before_all_of_it_is_read(monkeypatch, start, more, said):
+def test_what_is_too_large_is_refused_before_all_of_it_is_read(
+    monkeypatch, start, more, expected_error
+):
     monkeypatch.setattr(json_files, "MAX_BYTES", 3_000_000)
     monkeypatch.setattr(json_files, "MAX_TEXT_LENGTH", 1_000_000)
     monkeypatch.setattr(json_files, "MAX_VALUES", 10_000)
 
-    assert refused(Endless(start, more)).startswith(f"$: {said}")
+    assert get_load_error(Endless(start, more)).startswith(f"$: {expected_error}")
 
 
 def test_the_contents_of_files_are_no_text(monkeypatch):
@@ -56,23 +58,25 @@ def test_the_contents_of_files_are_no_text(monkeypatch):
     document = {"documents": [{"content": "QUJD" * 200, "title": "x"} for _ in range(3)]}
 
     assert load(json.dumps(document).encode()) == document
-    assert "för mycket text" in refused(json.dumps(document | {"more": "QUJD" * 60}).encode())
+    assert "för mycket text" in get_load_error(
+        json.dumps(document | {"more": "QUJD" * 60}).encode()
+    )
 
 
-def test_layers_are_counted_wherever_they_are():
+def test_nesting_depth_is_limited_everywhere():
     deep = {"a": [1, {"b": json.loads("[" * 60 + "]" * 60)}]}
 
-    assert refused(json.dumps(deep).encode()).startswith("$.a[1].b: här ligger fler än 50")
+    assert get_load_error(json.dumps(deep).encode()).startswith("$.a[1].b: här ligger fler än 50")
 
 
 def test_a_file_as_powershell_writes_it_is_read():
     assert load('{"namn": "Åsa"}\r\n'.encode("utf-16")) == {"namn": "Åsa"}
 
 
-def test_the_place_of_a_byte_that_is_no_text_is_told(monkeypatch):
+def test_invalid_utf8_error_gives_the_byte_offset(monkeypatch):
     monkeypatch.setattr(json_files, "_PIECE", 4)
 
-    assert refused(BytesIO('{"a": "åä'.encode() + b'\xe5"}')) == (
+    assert get_load_error(BytesIO('{"a": "åä'.encode() + b'\xe5"}')) == (
         "$: filen är inte text i UTF-8: byte 11 går inte att läsa."
     )
 
@@ -80,4 +84,4 @@ def test_the_place_of_a_byte_that_is_no_text_is_told(monkeypatch):
 def test_of_many_keys_the_double_one_is_named():
     keys = ", ".join(f'"k{number}": 1' for number in range(500))
 
-    assert refused(f'{{{keys}, "k499": 2}}'.encode()).startswith("$: nyckeln k499 står två")
+    assert get_load_error(f'{{{keys}, "k499": 2}}'.encode()).startswith("$: nyckeln k499 står två")

@@ -28,7 +28,7 @@ def finds(query: str, text: str) -> bool:
         ("kommittén, Müller, Linden", ["kommitten", "kommitte", "muller", "Lindén"]),
     ],
 )
-def test_a_text_is_found_by_what_stands_in_it(text, queries):
+def test_text_is_found_by_its_words_and_their_variants(text, queries):
     assert [query for query in queries if not finds(query, text)] == []
 
 

@@ -14,9 +14,9 @@ from app.kernel.text import parsing
 FRIDAY = date(2017, 2, 24)
 
 
-def told(read, text):
+def get_parse_error(parse, text):
     with pytest.raises(parsing.ParseError) as refused:
-        read(text)
+        parse(text)
     return str(refused.value)
 
 
@@ -80,7 +80,7 @@ def test_amounts_are_read_as_ore(text, kronor):
     ],
 )
 def test_an_amount_with_two_meanings_or_none_is_asked_about(text, why):
-    assert why in told(parsing.parse_ore, text)
+    assert why in get_parse_error(parsing.parse_ore, text)
 
 
 @pytest.mark.parametrize(
@@ -95,9 +95,9 @@ def test_an_amount_in_euro_is_read_with_its_sign(text):
     ("text", "why"),
     [("12 500 kr", "angivet i kronor"), ("12 500,50 €", "hela euro"), ("12,500", "med siffror")],
 )
-def test_another_currency_and_parts_of_a_euro_are_told(text, why):
-    assert why in told(parsing.parse_euro, text)
-    assert "i kronor" in told(parsing.parse_ore, "12 500 €")
+def test_other_currency_and_euro_cents_are_rejected(text, why):
+    assert why in get_parse_error(parsing.parse_euro, text)
+    assert "i kronor" in get_parse_error(parsing.parse_ore, "12 500 €")
 
 
 @given(st.integers(min_value=-(10**13), max_value=10**13))
@@ -155,20 +155,20 @@ def test_days_are_read_however_they_are_written(text):
         ("i morgon", "år-månad-dag"),
     ],
 )
-def test_a_day_that_cannot_be_right_is_told(text, why):
-    assert why in told(parsing.parse_date, text)
+def test_impossible_date_is_rejected_with_the_reason(text, why):
+    assert why in get_parse_error(parsing.parse_date, text)
 
 
 @pytest.mark.parametrize(
-    ("text", "whole"),
+    ("text", "suggestion"),
     [("fre 8 jan kl 13", "8 jan 2027"), ("1/12", "1/12 2026"), ("3 juli", "3 juli 2026")],
 )
-def test_a_day_without_its_year_is_told_with_the_nearest_and_can_be_typed_so(
-    monkeypatch, text, whole
-):
+def test_date_without_year_gets_a_parsable_suggestion(monkeypatch, text, suggestion):
     monkeypatch.setattr(parsing, "today", lambda: date(2026, 12, 23))
-    assert told(parsing.parse_date, text) == f"Skriv året också, till exempel {whole}."
-    assert parsing.parse_date(whole)
+    assert (
+        get_parse_error(parsing.parse_date, text) == f"Skriv året också, till exempel {suggestion}."
+    )
+    assert parsing.parse_date(suggestion)
 
 
 @pytest.mark.parametrize(
@@ -201,7 +201,7 @@ def test_a_day_in_iso_is_that_day(day):
     "text",
     ["09.00", "9.00", "9", "kl. 9", "kl 09.00", "900", "0900", "9 00", "09:00:00", "09.00.00"],
 )
-def test_clocks_are_read(text):
+def test_times_of_day_are_parsed(text):
     assert parsing.parse_time(text) == time(9)
 
 
@@ -213,8 +213,8 @@ def test_the_end_of_a_day_is_midnight():
     ("text", "why"),
     [("9-15", "två klockslag"), ("25", "timme och minut"), ("9.5", "timme och minut")],
 )
-def test_what_is_no_clock_is_told(text, why):
-    assert why in told(parsing.parse_time, text)
+def test_invalid_time_is_rejected(text, why):
+    assert why in get_parse_error(parsing.parse_time, text)
 
 
 @pytest.mark.parametrize(
@@ -240,8 +240,8 @@ def test_whole_numbers_are_read_with_their_unit(text, number):
     "text",
     ["sju", "7 eller 8", "16\u201324", "7,5", "1,000", "2 tusen", "3 och en halv", "1000000000"],
 )
-def test_what_is_no_whole_number_is_told(text):
-    assert told(parsing.parse_integer, text)
+def test_invalid_integer_is_rejected(text):
+    assert get_parse_error(parsing.parse_integer, text)
 
 
 @pytest.mark.parametrize(
@@ -266,9 +266,9 @@ def test_a_hyphen_that_word_has_made_is_an_ordinary_one_in_an_address():
     assert parsing.parse_email("anna\u2011karin@x.se") == "anna-karin@x.se"
 
 
-def test_two_addresses_and_none_are_told():
-    assert "h@x.se och j@x.se" in told(parsing.parse_email, "h@x.se; j@x.se")
-    assert "med @ och punkt" in told(parsing.parse_email, "helena")
+def test_two_email_addresses_or_none_are_rejected():
+    assert "h@x.se och j@x.se" in get_parse_error(parsing.parse_email, "h@x.se; j@x.se")
+    assert "med @ och punkt" in get_parse_error(parsing.parse_email, "helena")
 
 
 @pytest.mark.parametrize(
@@ -288,4 +288,4 @@ def test_two_addresses_and_none_are_told():
 )
 def test_organisation_numbers_are_read(text):
     assert parsing.parse_organisation_number(text) == "222000-1933"
-    assert "stämmer inte" in told(parsing.parse_organisation_number, "222000-1934")
+    assert "stämmer inte" in get_parse_error(parsing.parse_organisation_number, "222000-1934")

@@ -80,7 +80,7 @@ def test_texts_with_the_same_words_differ_by_their_look():
     assert RichText.from_blocks([BOLD]) == "Hela planen"
 
 
-def linked(href):
+def make_link_paragraph(href):
     run = {"type": "text", "text": "a", "marks": [{"type": "link", "attrs": {"href": href}}]}
     return {"type": "paragraph", "content": [run]}
 
@@ -90,8 +90,8 @@ def linked(href):
     [
         None,
         {"type": "image"},
-        linked("javascript:alert(1)"),
-        linked(["https://x.se"]),
+        make_link_paragraph("javascript:alert(1)"),
+        make_link_paragraph(["https://x.se"]),
         {"type": "paragraph", "content": [{"type": "text", "text": 5}]},
         {"type": "paragraph", "content": [{"type": "text", "text": "a", "marks": [{"type": "u"}]}]},
         {"type": "point", "attrs": {"level": 3, "list": "bullet", "number": None}},

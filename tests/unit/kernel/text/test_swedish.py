@@ -10,10 +10,10 @@ from app.kernel.text import swedish
 
 
 @pytest.mark.parametrize(
-    ("given", "written"), [("", ""), ("A", "A"), ("AB", "A och B"), ("ABC", "A, B och C")]
+    ("words", "expected"), [("", ""), ("A", "A"), ("AB", "A och B"), ("ABC", "A, B och C")]
 )
-def test_the_last_of_a_list_comes_after_och(given, written):
-    assert swedish.join_words(iter(given)) == written
+def test_the_last_of_a_list_comes_after_och(words, expected):
+    assert swedish.join_words(iter(words)) == expected
 
 
 def test_only_one_is_written_as_a_word():

@@ -7,7 +7,7 @@ from app.kernel.text.word_reader import iter_paragraphs, read_document
 from tests.factories.office_xml import paragraph, placeholder, run, text_box, word_file
 
 
-def read(*blocks):
+def read_paragraphs(*blocks):
     return list(iter_paragraphs(read_document(open_archive(word_file(*blocks))).body))
 
 
@@ -23,27 +23,29 @@ def read(*blocks):
     ],
 )
 def test_what_word_does_not_show_is_left_out(unseen):
-    assert [p.text for p in read(paragraph(run("Ja"), unseen))] == ["Ja"]
+    assert [p.text for p in read_paragraphs(paragraph(run("Ja"), unseen))] == ["Ja"]
 
 
 def test_a_run_can_be_shown_in_a_paragraph_whose_style_hides():
     style = '<w:pPr><w:pStyle w:val="Help"/></w:pPr>'
-    shown = run("syns", '<w:vanish w:val="0"/>')
+    visible_run = run("syns", '<w:vanish w:val="0"/>')
 
-    paragraphs = read(paragraph(style, run("dold")), paragraph(style, run("dold"), shown))
+    paragraphs = read_paragraphs(
+        paragraph(style, run("dold")), paragraph(style, run("dold"), visible_run)
+    )
 
     assert [p.text for p in paragraphs] == ["syns"]
 
 
 @pytest.mark.parametrize("strike", ["<w:strike/>", "<w:dstrike/>"])
 def test_struck_text_is_kept_apart(strike):
-    (text,) = read(paragraph(run("ca"), run(" 6", strike), run("0 ", strike), run("45")))
+    (text,) = read_paragraphs(paragraph(run("ca"), run(" 6", strike), run("0 ", strike), run("45")))
 
     assert (text.text, text.struck) == ("ca 45", ("60",))
 
 
 def test_a_text_box_is_read_once_after_its_paragraph():
-    paragraphs = read(paragraph(text_box("ruta"), run("före")), paragraph(run("efter")))
+    paragraphs = read_paragraphs(paragraph(text_box("ruta"), run("före")), paragraph(run("efter")))
 
     assert [(p.text, p.in_text_box) for p in paragraphs] == [("före", 0), ("ruta", 1), ("efter", 0)]
 

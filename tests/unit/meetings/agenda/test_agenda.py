@@ -33,7 +33,7 @@ from app.meetings.agenda.domain.agenda import (
         ("Informationsärenden", StandingPart.NONE),
     ],
 )
-def test_the_charters_lines_are_understood(heading, standing):
+def test_standing_items_are_recognised_by_heading(heading, standing):
     assert classify_standing_heading(heading) is standing
 
 
@@ -74,7 +74,7 @@ def test_the_first_meeting_names_no_day_for_earlier_minutes():
 
 
 @pytest.mark.parametrize(
-    ("typed", "kept"),
+    ("typed", "expected"),
     [
         ("att bevilja ansökan", "bevilja ansökan"),
         ("Att bevilja ansökan", "bevilja ansökan"),
@@ -84,8 +84,8 @@ def test_the_first_meeting_names_no_day_for_earlier_minutes():
         ("bevilja att", "bevilja att"),
     ],
 )
-def test_a_leading_att_is_dropped_since_the_document_writes_it(typed, kept):
-    assert split_att_clauses([typed]) == (kept,)
+def test_a_leading_att_is_dropped_since_the_document_writes_it(typed, expected):
+    assert split_att_clauses([typed]) == (expected,)
 
 
 def test_empty_att_satser_are_dropped():
@@ -100,7 +100,7 @@ def test_a_subordinate_item_with_nothing_above_gets_a_number():
     assert compute_item_labels([True, True]) == ("1", "1 a")
 
 
-def test_letters_go_on_after_z():
+def test_sub_item_letters_continue_after_z():
     assert compute_item_labels([False] + [True] * 28)[-2:] == ("1 aa", "1 ab")
 
 
@@ -144,7 +144,7 @@ def test_an_election_says_what_how_many_and_for_what_term():
 
 
 @pytest.mark.parametrize(
-    ("typed", "kept"),
+    ("typed", "expected"),
     [
         ("§ 8 Ekonomi", "Ekonomi"),
         ("§ 8/2017. Ekonomi", "Ekonomi"),
@@ -161,5 +161,5 @@ def test_an_election_says_what_how_many_and_for_what_term():
         ("§ 8-ärenden", "§ 8-ärenden"),
     ],
 )
-def test_a_heading_keeps_no_number_of_its_own(typed, kept):
-    assert strip_heading_number(typed) == kept
+def test_leading_item_number_is_stripped_from_a_heading(typed, expected):
+    assert strip_heading_number(typed) == expected

@@ -11,7 +11,7 @@ from app.meetings.agenda.domain.changes import describe_changes, mark_changes_si
 from app.meetings.agenda.domain.journey import AgendaFacts, ItemFacts, check_before_sending
 
 
-def facts(**values):
+def build_facts(**values):
     defaults = {
         "held_on": date(2017, 2, 24),
         "today": date(2017, 2, 15),
@@ -25,18 +25,20 @@ def facts(**values):
     return AgendaFacts(**{**defaults, **values})
 
 
-def found(**values):
-    return [(lack.text, lack.place, lack.kind) for lack in check_before_sending(facts(**values))]
+def list_warnings(**values):
+    return [
+        (lack.text, lack.place, lack.kind) for lack in check_before_sending(build_facts(**values))
+    ]
 
 
 def test_a_whole_summons_in_time_lacks_nothing():
-    told = ItemFacts(1, "1", text="Se bilaga 1.", has_annex=True)
-    assert found(items=[told, ItemFacts(2, "2", text="Inget mer.")]) == []
+    item_with_annex = ItemFacts(1, "1", text="Se bilaga 1.", has_annex=True)
+    assert list_warnings(items=[item_with_annex, ItemFacts(2, "2", text="Inget mer.")]) == []
 
 
-def test_rule_sum_a_late_one_leads_to_the_button():
-    assert found(today=date(2017, 2, 17)) == []
-    (late,) = found(today=date(2017, 2, 18))
+def test_rule_sum_late_summons_warning_links_to_the_send_button():
+    assert list_warnings(today=date(2017, 2, 17)) == []
+    (late,) = list_warnings(today=date(2017, 2, 18))
     assert late == (
         "Kallelsen skulle ha skickats senast 2017-02-17. Den kan skickas ändå",
         "send",
@@ -45,7 +47,7 @@ def test_rule_sum_a_late_one_leads_to_the_button():
 
 
 def test_place_and_hour_must_be_filled_in():
-    assert found(place="  ", starts_at=time(0)) == [
+    assert list_warnings(place="  ", starts_at=time(0)) == [
         ("Platsen är inte ifylld", "edit", "missing"),
         ("Klockslaget är inte ifyllt", "edit", "missing"),
     ]
@@ -53,7 +55,7 @@ def test_place_and_hour_must_be_filled_in():
 
 @pytest.mark.parametrize("text", ["Se bilaga 3.", "Bilagan visar", "Budgeten bifogas"])
 def test_an_annex_that_is_named_but_not_there_is_pointed_out(text):
-    (lack,) = found(items=[ItemFacts(7, "5 a", text=text)])
+    (lack,) = list_warnings(items=[ItemFacts(7, "5 a", text=text)])
 
     assert lack == (
         "Ärende 5 a nämner en bilaga, men ingen fil är tillagd",
@@ -63,20 +65,22 @@ def test_an_annex_that_is_named_but_not_there_is_pointed_out(text):
 
 
 def test_everybody_without_an_address_is_named():
-    assert found(without_address=[(4, "Rut Boman")]) == [
+    assert list_warnings(without_address=[(4, "Rut Boman")]) == [
         ("Rut Boman saknar e-postadress och får kallelsen på papper", "person:4", "warning")
     ]
 
 
-def test_what_must_be_put_right_comes_first():
+def test_blocking_problems_are_listed_first():
     lacking = ItemFacts(1, "1", has_proposal=False)
 
-    found_kinds = [kind for *_, kind in found(items=[lacking], regulars=0, today=date(2017, 2, 20))]
+    kinds = [
+        kind for *_, kind in list_warnings(items=[lacking], regulars=0, today=date(2017, 2, 20))
+    ]
 
-    assert found_kinds == ["missing", "late", "warning"]
+    assert kinds == ["missing", "late", "warning"]
 
 
-def test_items_are_marked_for_the_one_who_has_read_an_earlier_summons():
+def test_items_are_marked_relative_to_the_summons_last_read():
     old = {"arenden": [{"id": 1, "nr": "1", "rubrik": "A"}, {"id": 2, "nr": "2", "rubrik": "B"}]}
     now = {
         "rubrik": "Kallelse",

@@ -73,19 +73,19 @@ def test_each_part_is_named_in_its_own_words(new, part, value, words):
     assert sentence.endswith(f": {words}.")
 
 
-def test_an_item_that_was_taken_off_is_told(new):
+def test_removed_item_is_reported(new):
     del new["arenden"][1]
 
     assert describe_changes(OLD, new) == ["Ärendet Ansökan har utgått."]
 
 
-def test_another_order_is_told_once(new):
+def test_reordering_is_reported_once(new):
     new["arenden"].reverse()
 
     assert describe_changes(OLD, new) == ["Ärendena tas upp i en annan ordning."]
 
 
-def test_another_time_and_place_are_told_with_the_earlier_ones(new):
+def test_new_time_and_place_are_reported_with_the_old_ones(new):
     new["tid"] |= {"dag": "måndag den 27 februari 2017", "plats": "Norsjö", "lank": "https://a.b"}
     new["tid"] |= {"klockslag": "kl. 10.00–12.00", "detaljer": "Lunch"}
 
@@ -101,7 +101,7 @@ def test_another_time_and_place_are_told_with_the_earlier_ones(new):
     ]
 
 
-def test_others_being_called_is_told(new):
+def test_changed_invitees_are_reported(new):
     new["ledamoter"].append({"text": "Ann Edvall"})
 
     assert describe_changes(OLD, new) == ["Uppgifterna om vilka som är sammankallade är ändrade."]

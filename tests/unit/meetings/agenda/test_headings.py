@@ -37,5 +37,5 @@ def test_each_line_is_a_heading_without_its_list_mark(text, headings):
         ("- 120 000 kr", "Budget"),
     ],
 )
-def test_numbers_that_are_no_list_stay(lines):
+def test_leading_numbers_are_kept_when_not_list_numbering(lines):
     assert split_headings("\n".join(lines)) == lines

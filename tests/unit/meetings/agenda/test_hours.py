@@ -23,7 +23,7 @@ DAY, NEXT = date(2017, 2, 24), date(2017, 2, 25)
         (time(13), time(12), NEXT, "kl. 13.00 till lördag den 25 februari kl. 12.00", 1380),
     ],
 )
-def test_hours_are_what_somebody_means(starts_at, ends_at, ends_on, text, minutes):
+def test_hours_give_the_expected_text_and_length(starts_at, ends_at, ends_on, text, minutes):
     hours = Hours.of(DAY, starts_at, ends_at, ends_on)
 
     assert (hours.text, hours.minutes) == (text, minutes)
@@ -62,7 +62,7 @@ def test_a_time_just_before_another_is_not_the_night_after():
         ((2016, 12, 31), (2017, 1, 1), "31 december 2016–1 januari 2017"),
     ],
 )
-def test_every_day_of_a_meeting_is_told(first, last, words):
+def test_date_range_of_a_meeting_is_formatted(first, last, words):
     hours = Hours(date(*first), time(9), time(15), date(*last) if last != first else None)
 
     assert hours.dates_in_words == words

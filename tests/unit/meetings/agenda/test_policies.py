@@ -22,13 +22,13 @@ DRAFT = Meeting(body_id=BOARD, state=S.DRAFTING, calendar_sequence=0)
 SENT = Meeting(body_id=BOARD, state=S.SUMMONED, calendar_sequence=0)
 
 
-def actor(role, body_id=BOARD):
+def build_actor(role, body_id=BOARD):
     outside = {R.DIRECTOR, R.ADMINISTRATOR, R.AUDITOR, R.APPLICANT}
     return Actor(1, 1, "Åsa", frozenset({(role, None if role in outside else body_id)}))
 
 
 # role: reads that there is a meeting, reads the draft, reads what was sent, plans
-TABLE = {
+PERMISSIONS_BY_ROLE = {
     R.DIRECTOR: (True, True, True, True),
     R.ADMINISTRATOR: (True, True, True, True),
     R.CHAIR: (True, True, True, False),
@@ -42,55 +42,55 @@ TABLE = {
 
 
 @pytest.mark.parametrize("role", list(Role))
-def test_each_role_may_what_the_table_says(role):
-    who = actor(role)
+def test_each_role_has_the_expected_permissions(role):
+    user = build_actor(role)
 
     assert (
-        READ_MEETINGS.allows(who, DRAFT),
-        READ_AGENDA.allows(who, DRAFT),
-        READ_AGENDA.allows(who, SENT),
-        PLAN_MEETINGS.allows(who, DRAFT),
-    ) == TABLE[role]
+        READ_MEETINGS.allows(user, DRAFT),
+        READ_AGENDA.allows(user, DRAFT),
+        READ_AGENDA.allows(user, SENT),
+        PLAN_MEETINGS.allows(user, DRAFT),
+    ) == PERMISSIONS_BY_ROLE[role]
 
 
 @pytest.mark.parametrize("needed", [READ_MEETINGS, READ_AGENDA, PLAN_MEETINGS])
-def test_nobody_signed_out_may_anything(needed):
+def test_anonymous_user_has_no_permission(needed):
     assert not needed.allows(None, SENT)
     assert not needed.allows(None)
 
 
 @pytest.mark.parametrize("role", [R.CHAIR, R.REGULAR])
 def test_a_seat_in_another_body_gives_nothing_in_this_one(role):
-    who = actor(role, OTHER)
+    user = build_actor(role, OTHER)
 
-    assert not READ_MEETINGS.allows(who, SENT)
-    assert not READ_AGENDA.allows(who, SENT)
-    assert not READ_AGENDA.allows(who, DRAFT)
+    assert not READ_MEETINGS.allows(user, SENT)
+    assert not READ_AGENDA.allows(user, SENT)
+    assert not READ_AGENDA.allows(user, DRAFT)
 
 
 def test_before_the_meeting_is_known_the_gate_lets_every_possible_reader_in():
-    for role, (reads, *_rest) in TABLE.items():
-        assert READ_MEETINGS.allows(actor(role)) is reads
-        assert READ_AGENDA.allows(actor(role)) is reads
+    for role, (reads, *_rest) in PERMISSIONS_BY_ROLE.items():
+        assert READ_MEETINGS.allows(build_actor(role)) is reads
+        assert READ_AGENDA.allows(build_actor(role)) is reads
 
 
 def test_a_meeting_that_was_cancelled_before_its_summons_shows_no_agenda():
     cancelled = Meeting(body_id=BOARD, state=S.CANCELLED, calendar_sequence=0)
 
-    assert not READ_AGENDA.allows(actor(R.REGULAR), cancelled)
+    assert not READ_AGENDA.allows(build_actor(R.REGULAR), cancelled)
 
 
 @pytest.mark.parametrize("role", list(Role))
 def test_the_office_and_the_board_wish_for_a_matter(role):
     wishes = {R.DIRECTOR, R.ADMINISTRATOR, R.CHAIR, R.VICE_CHAIR, R.REGULAR, R.SUBSTITUTE}
 
-    assert WISH_MATTER.allows(actor(role), DRAFT) is (role in wishes)
+    assert WISH_MATTER.allows(build_actor(role), DRAFT) is (role in wishes)
 
 
 @pytest.mark.parametrize("role", list(Role))
-def test_an_item_is_written_by_the_office_and_those_whom_it_has_named(role):
-    who = actor(role)
+def test_item_is_editable_by_the_office_and_its_co_authors(role):
+    user = build_actor(role)
 
-    assert WRITE_ITEM.allows(who, ItemAccess(frozenset({who.person_id})))
-    assert WRITE_ITEM.allows(who, ItemAccess()) is (role in {R.DIRECTOR, R.ADMINISTRATOR})
+    assert WRITE_ITEM.allows(user, ItemAccess(frozenset({user.person_id})))
+    assert WRITE_ITEM.allows(user, ItemAccess()) is (role in {R.DIRECTOR, R.ADMINISTRATOR})
     assert not WRITE_ITEM.allows(None, ItemAccess())

@@ -22,7 +22,7 @@ from app.meetings.agenda.domain.replying import (
     next_substitute,
 )
 
-YES, FAR, NO = ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE, ReplyAnswer.ABSENT
+YES, REMOTE, NO = ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE, ReplyAnswer.ABSENT
 DAY = date(2017, 2, 24)
 
 
@@ -55,7 +55,7 @@ class TestWhoIsNext:
 
         assert next_substitute(people, away).person_id == 12
 
-    def test_those_who_have_said_no_or_serve_already_are_passed_over(self):
+    def test_declining_or_already_serving_substitutes_are_skipped(self):
         away = regular(1, member=7, answer=NO)
         people = [away, substitute(11, 7, NO), substitute(12, 7, serves_for=2), substitute(13, 8)]
 
@@ -114,7 +114,7 @@ class TestShift:
         )
 
 
-answers = st.sampled_from([None, YES, FAR, NO])
+answers = st.sampled_from([None, YES, REMOTE, NO])
 members = st.sampled_from([None, 1, 2, 3])
 
 
@@ -129,65 +129,67 @@ def bodies(draw):
             number,
             draw(members),
             draw(answers),
-            draw(st.sampled_from([None, *(one.person_id for one in regulars)])),
+            draw(st.sampled_from([None, *(member.person_id for member in regulars)])),
         )
         for number in range(101, 101 + draw(st.integers(0, 8)))
     ]
-    seen: set[int | None] = set()
-    kept = []
-    for one in substitutes:  # nobody is served for twice from the start
-        taken = one.serves_for in seen and one.serves_for is not None
-        seen.add(one.serves_for)
-        kept.append(replace(one, serves_for=None) if taken else one)
-    return [*regulars, *kept]
+    served_ids: set[int | None] = set()
+    unique_substitutes = []
+    for candidate in substitutes:  # nobody is served for twice from the start
+        is_duplicate = candidate.serves_for in served_ids and candidate.serves_for is not None
+        served_ids.add(candidate.serves_for)
+        unique_substitutes.append(
+            replace(candidate, serves_for=None) if is_duplicate else candidate
+        )
+    return [*regulars, *unique_substitutes]
 
 
-def applied(people, found):
-    task = {one.person_id: one.serves_for for one in people}
-    task.update({who: None for who, _ in found.released})
-    task.update(dict(found.asked))
-    return [replace(one, serves_for=task[one.person_id]) for one in people]
+def apply_shift(people, changes):
+    serves_for_by_id = {person.person_id: person.serves_for for person in people}
+    serves_for_by_id.update({person_id: None for person_id, _ in changes.released})
+    serves_for_by_id.update(dict(changes.asked))
+    return [replace(person, serves_for=serves_for_by_id[person.person_id]) for person in people]
 
 
 @given(bodies())
 def test_rule_sub_after_the_shift_everybody_away_has_a_substitute_or_none_is_left(people):
-    found = compute_substitute_changes(people)
-    after = applied(people, found)
+    changes = compute_substitute_changes(people)
+    after = apply_shift(people, changes)
 
-    served = [one.serves_for for one in after if one.serves_for is not None]
-    away = {one.person_id for one in after if one.regular and one.answer is NO}
+    served = [person.serves_for for person in after if person.serves_for is not None]
+    away = {person.person_id for person in after if person.regular and person.answer is NO}
     assert len(served) == len(set(served))
-    assert set(served) | set(found.unserved) == away
-    assert not set(served) & set(found.unserved)
-    assert all(one.answer is not NO for one in after if one.serves_for is not None)
-    free = [one for one in after if one.substitute and one.serves_for is None]
-    assert not found.unserved or all(one.answer is NO for one in free)
+    assert set(served) | set(changes.unserved) == away
+    assert not set(served) & set(changes.unserved)
+    assert all(person.answer is not NO for person in after if person.serves_for is not None)
+    free = [person for person in after if person.substitute and person.serves_for is None]
+    assert not changes.unserved or all(person.answer is NO for person in free)
 
 
 @given(bodies())
 def test_the_same_answers_never_ask_or_release_anybody_twice(people):
-    again = compute_substitute_changes(applied(people, compute_substitute_changes(people)))
+    again = compute_substitute_changes(apply_shift(people, compute_substitute_changes(people)))
 
     assert (again.asked, again.released) == ((), ())
 
 
 @given(bodies(), st.integers(0, 12))
 def test_the_forecast_counts_each_seat_once(people, seats):
-    after = applied(people, compute_substitute_changes(people))
-    found = forecast_quorum(after, seats)
+    after = apply_shift(people, compute_substitute_changes(people))
+    quorum_forecast = forecast_quorum(after, seats)
 
-    regulars = sum(one.regular for one in after)
-    assert found.coming + found.silent <= regulars <= found.seats
-    assert found.possible or not found.reached
+    regulars = sum(person.regular for person in after)
+    assert quorum_forecast.coming + quorum_forecast.silent <= regulars <= quorum_forecast.seats
+    assert quorum_forecast.possible or not quorum_forecast.reached
 
 
-def test_the_forecast_says_it_in_a_sentence():
+def test_forecast_text_gives_the_count_and_quorum():
     people = [*(regular(n, answer=YES) for n in range(1, 5)), *(regular(n) for n in range(5, 9))]
     served = [
         *people[:4],
         regular(5, answer=NO),
         *people[5:],
-        substitute(11, answer=FAR, serves_for=5),
+        substitute(11, answer=REMOTE, serves_for=5),
     ]
 
     assert forecast_quorum(people, 9).text == "inte beslutsför än: 4 av 9 har svarat att de kommer"
@@ -196,7 +198,7 @@ def test_the_forecast_says_it_in_a_sentence():
 
 
 @pytest.mark.parametrize(
-    ("found", "today", "worried"),
+    ("quorum_forecast", "today", "worried"),
     [
         (Forecast(5, 9, 4), date(2017, 2, 23), False),
         (Forecast(0, 9, 9), date(2017, 2, 16), False),
@@ -204,8 +206,10 @@ def test_the_forecast_says_it_in_a_sentence():
         (Forecast(1, 9, 2), date(2017, 1, 1), True),
     ],
 )
-def test_the_office_is_worried_when_the_day_is_near_or_it_cannot_be_reached(found, today, worried):
-    assert is_quorum_at_risk(found, DAY, today) is worried
+def test_missing_quorum_is_flagged_when_the_day_is_near_or_it_is_unreachable(
+    quorum_forecast, today, worried
+):
+    assert is_quorum_at_risk(quorum_forecast, DAY, today) is worried
 
 
 @pytest.mark.parametrize("state", list(MeetingState))
@@ -215,4 +219,4 @@ def test_answers_are_taken_from_the_summons_until_the_meeting_opens(state):
 
 
 def test_coming_is_in_the_room_or_at_a_distance():
-    assert {one for one in ReplyAnswer if one in COMING} == {YES, FAR}
+    assert {answer for answer in ReplyAnswer if answer in COMING} == {YES, REMOTE}

@@ -23,7 +23,7 @@ from app.meetings.agenda.domain import (
 S, E = MeetingState, MeetingEvent
 READY = MeetingFacts(items=13, recipients=12)
 
-WAY = {
+TRANSITIONS = {
     (S.PLANNED, E.BEGIN_AGENDA): S.DRAFTING,
     (S.DRAFTING, E.SUMMON): S.SUMMONED,
     (S.SUMMONED, E.SUMMON): S.SUMMONED,
@@ -45,8 +45,8 @@ WAY = {
 @pytest.mark.parametrize("state", list(S))
 @pytest.mark.parametrize("event", list(E))
 def test_an_event_leads_where_the_table_says_or_is_refused(state, event):
-    if (state, event) in WAY:
-        assert MEETING_MACHINE.next_state(state, event, READY) is WAY[state, event]
+    if (state, event) in TRANSITIONS:
+        assert MEETING_MACHINE.next_state(state, event, READY) is TRANSITIONS[state, event]
     else:
         with pytest.raises(DomainError) as refusal:
             MEETING_MACHINE.next_state(state, event, READY)
@@ -60,7 +60,7 @@ def test_a_summons_without_items_and_recipients_is_refused_with_both_reasons():
     assert refusal.value.details["reasons"] == ["meeting.no_items", "meeting.no_recipients"]
 
 
-def test_every_state_has_a_word():
+def test_every_state_has_a_label():
     assert set(STATE_WORDS) == set(S)
 
 
@@ -69,12 +69,12 @@ def test_the_agenda_is_open_until_the_meeting_begins():
 
 
 @pytest.mark.parametrize("link", ["", "https://mote.example/a?b=c", "http://mote.example"])
-def test_a_web_address_is_a_link(link):
+def test_http_url_is_accepted_as_a_link(link):
     assert validate_digital_link(link) == link
 
 
 @pytest.mark.parametrize("link", ["mote.example", "javascript:alert(1)", "https://a b", "ftp://a"])
-def test_what_is_not_a_web_address_is_no_link(link):
+def test_non_http_url_is_refused_as_a_link(link):
     with pytest.raises(DomainError) as refusal:
         validate_digital_link(link)
 

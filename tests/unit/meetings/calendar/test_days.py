@@ -24,10 +24,12 @@ from app.meetings.calendar.domain import (
 START = date(2017, 1, 1)
 
 
-def test_the_days_of_a_meeting_are_counted_from_it():
-    found = {one.kind: one.day for one in compute_deadlines(date(2017, 2, 24), Charter())}
+def test_deadlines_are_counted_from_the_meeting_date():
+    days_by_kind = {
+        deadline.kind: deadline.day for deadline in compute_deadlines(date(2017, 2, 24), Charter())
+    }
 
-    assert found == {
+    assert days_by_kind == {
         DeadlineKind.APPLY: date(2017, 1, 13),
         DeadlineKind.GROUP: date(2017, 2, 3),
         DeadlineKind.SUMMONS: date(2017, 2, 17),
@@ -38,19 +40,25 @@ def test_the_days_of_a_meeting_are_counted_from_it():
 
 
 def test_a_deadline_on_a_holiday_moves_back_to_a_working_day():
-    found = {one.kind: one.day for one in compute_deadlines(date(2018, 4, 6), Charter())}
+    days_by_kind = {
+        deadline.kind: deadline.day for deadline in compute_deadlines(date(2018, 4, 6), Charter())
+    }
 
-    assert found[DeadlineKind.SUMMONS] == date(2018, 3, 29)  # skärtorsdag, before the long weekend
+    assert days_by_kind[DeadlineKind.SUMMONS] == date(
+        2018, 3, 29
+    )  # skärtorsdag, before the long weekend
 
 
 def test_the_settings_of_the_association_decide_the_days():
     charter = Charter(summons_days=14, application_days=60, group_days=30)
 
-    found = {one.kind: one.day for one in compute_deadlines(date(2017, 2, 24), charter)}
+    days_by_kind = {
+        deadline.kind: deadline.day for deadline in compute_deadlines(date(2017, 2, 24), charter)
+    }
 
-    assert found[DeadlineKind.SUMMONS] == date(2017, 2, 10)
-    assert found[DeadlineKind.APPLY] == date(2016, 12, 23)
-    assert found[DeadlineKind.GROUP] == date(2017, 1, 25)
+    assert days_by_kind[DeadlineKind.SUMMONS] == date(2017, 2, 10)
+    assert days_by_kind[DeadlineKind.APPLY] == date(2016, 12, 23)
+    assert days_by_kind[DeadlineKind.GROUP] == date(2017, 1, 25)
 
 
 def test_a_new_year_has_the_same_weeks_and_weekdays():
@@ -62,7 +70,7 @@ def test_a_new_year_has_the_same_weeks_and_weekdays():
     }
 
 
-def test_what_is_planned_already_takes_the_place_of_what_lies_near_it():
+def test_planned_meeting_replaces_a_nearby_proposed_day():
     earlier = [date(2016, 2, 26), date(2016, 11, 18)]
 
     assert list(propose_meeting_days(earlier, 2017, [date(2017, 2, 10)])) == [date(2017, 11, 17)]
@@ -83,32 +91,32 @@ days = st.dates(min_value=date(2015, 1, 1), max_value=date(2035, 12, 31))
 
 @given(st.lists(days, min_size=1, max_size=12, unique=True), st.integers(2016, 2036))
 def test_a_proposal_is_as_many_working_days_of_the_year_each_once(earlier, year):
-    found = propose_meeting_days(earlier, year)
+    proposal = propose_meeting_days(earlier, year)
 
-    assert sorted(found.values()) == sorted(earlier)
-    assert all(day.year == year and not is_day_off(day) for day in found)
+    assert sorted(proposal.values()) == sorted(earlier)
+    assert all(day.year == year and not is_day_off(day) for day in proposal)
 
 
 @given(days, st.integers(0, 60))
 def test_deadlines_before_are_working_days_and_never_later_than_counted(held_on, summons):
-    for one in compute_deadlines(held_on, Charter(summons_days=summons)):
-        if one.kind in {DeadlineKind.APPLY, DeadlineKind.GROUP, DeadlineKind.SUMMONS}:
-            assert not is_day_off(one.day)
-            assert one.day <= held_on
-        if one.kind is DeadlineKind.ATTESTATION:
-            assert held_on <= one.day <= held_on + timedelta(days=14)
+    for deadline in compute_deadlines(held_on, Charter(summons_days=summons)):
+        if deadline.kind in {DeadlineKind.APPLY, DeadlineKind.GROUP, DeadlineKind.SUMMONS}:
+            assert not is_day_off(deadline.day)
+            assert deadline.day <= held_on
+        if deadline.kind is DeadlineKind.ATTESTATION:
+            assert held_on <= deadline.day <= held_on + timedelta(days=14)
 
 
 def test_a_good_year_lacks_nothing():
-    held = [date(2017, 2, 24), date(2017, 6, 16), date(2017, 10, 20), date(2017, 11, 24)]
+    meeting_days = [date(2017, 2, 24), date(2017, 6, 16), date(2017, 10, 20), date(2017, 11, 24)]
 
-    assert check_meeting_plan(held, 2017, START) == []
+    assert check_meeting_plan(meeting_days, 2017, START) == []
 
 
 def test_rule_f18_a_year_without_a_meeting_for_the_budget_is_pointed_out():
-    (told,) = check_meeting_plan([date(2017, 2, 24)], 2017, START)
-    assert told.startswith("Inget sammanträde ligger mellan den 1 september och den 30 november")
-    assert told.endswith("då budgeten för 2018 ska beslutas.")
+    (warning,) = check_meeting_plan([date(2017, 2, 24)], 2017, START)
+    assert warning.startswith("Inget sammanträde ligger mellan den 1 september och den 30 november")
+    assert warning.endswith("då budgeten för 2018 ska beslutas.")
 
 
 def test_rule_f20_a_year_without_a_meeting_for_the_annual_report_is_pointed_out():
@@ -121,9 +129,9 @@ def test_rule_f20_a_year_without_a_meeting_for_the_annual_report_is_pointed_out(
 
 
 def test_a_day_off_and_two_close_days_are_pointed_out():
-    held = [date(2017, 2, 24), date(2017, 3, 6), date(2017, 6, 23), date(2017, 10, 20)]
+    meeting_days = [date(2017, 2, 24), date(2017, 3, 6), date(2017, 6, 23), date(2017, 10, 20)]
 
-    assert check_meeting_plan(held, 2017, START) == [
+    assert check_meeting_plan(meeting_days, 2017, START) == [
         "Den 23 juni är en helgdag eller helgdagsafton.",
         "Det är mindre än två veckor mellan den 24 februari och den 6 mars.",
     ]
@@ -138,10 +146,10 @@ def test_a_saturday_is_called_a_saturday():
     ]
 
 
-def test_what_has_been_is_not_pointed_out():
-    held = [date(2017, 6, 23), date(2017, 6, 27)]
+def test_past_meetings_give_no_warnings():
+    meeting_days = [date(2017, 6, 23), date(2017, 6, 27)]
 
-    assert check_meeting_plan(held, 2017, date(2018, 1, 1)) == []
+    assert check_meeting_plan(meeting_days, 2017, date(2018, 1, 1)) == []
 
 
 @pytest.mark.parametrize(
@@ -154,7 +162,7 @@ def test_what_has_been_is_not_pointed_out():
     ],
 )
 def test_rule_f18_the_budget_is_pointed_out_from_october_and_late_after_november(today, state):
-    budget = next(one for one in build_duties(2017, {}) if one.kind is DutyKind.BUDGET)
+    budget = next(duty for duty in build_duties(2017, {}) if duty.kind is DutyKind.BUDGET)
 
     assert budget.heading == "Verksamhetsplan och budget för 2018"
     assert compute_duty_status(budget, today) == state
@@ -170,15 +178,15 @@ def test_rule_f18_the_budget_is_pointed_out_from_october_and_late_after_november
     ],
 )
 def test_rule_f20_the_annual_report_is_pointed_out_in_march_and_late_after(today, state):
-    report = next(one for one in build_duties(2017, {}) if one.kind is DutyKind.ANNUAL_REPORT)
+    report = next(duty for duty in build_duties(2017, {}) if duty.kind is DutyKind.ANNUAL_REPORT)
 
     assert report.heading == "Årsredovisning för 2016"
     assert compute_duty_status(report, today) == state
 
 
-def test_what_is_done_is_never_late():
+def test_completed_duty_is_never_late():
     done = {DutyKind.BUDGET: (date(2017, 11, 24), "§ 45")}
-    budget = next(one for one in build_duties(2017, done) if one.kind is DutyKind.BUDGET)
+    budget = next(duty for duty in build_duties(2017, done) if duty.kind is DutyKind.BUDGET)
 
     assert compute_duty_status(budget, date(2018, 2, 1)) == "done"
 
@@ -201,16 +209,16 @@ def test_days_of_other_years_are_not_on_the_wheel():
     assert build_wheel(2017, days, date(2018, 5, 1)).today is None
 
 
-def test_two_meetings_of_a_day_are_not_close_by_mistake():
-    held = [date(2017, month, 6) for month in (2, 2, 10, 10)]
+def test_two_meetings_on_one_day_are_not_flagged_as_too_close():
+    meeting_days = [date(2017, month, 6) for month in (2, 2, 10, 10)]
 
-    assert check_meeting_plan(held, 2017, START) == []
+    assert check_meeting_plan(meeting_days, 2017, START) == []
 
 
 def test_what_was_due_before_the_association_began_is_not_late():
-    found = build_duties(2017, {}, date(2017, 5, 2))
+    year_duties = build_duties(2017, {}, date(2017, 5, 2))
 
-    assert [compute_duty_status(one, date(2017, 11, 1)) for one in found] == [
+    assert [compute_duty_status(duty, date(2017, 11, 1)) for duty in year_duties] == [
         "earlier",
         "late",
         "due",

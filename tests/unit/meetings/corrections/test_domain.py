@@ -26,7 +26,7 @@ ROW = {
 }
 
 
-def test_rule_unl_what_is_wrong_has_to_stand_in_the_paragraph():
+def test_rule_unl_corrected_text_must_occur_in_the_paragraph():
     validate_text_correction(
         CorrectionRequest.of("den 31 juni 2017", "den 30 juni 2017", "Juni har 30 dagar."), ROW
     )
@@ -70,14 +70,14 @@ def test_rule_unl_a_rattelse_says_what_is_wrong_what_it_should_be_and_why(
 
 
 def test_rule_unl_the_sentence_names_who_made_it_and_when():
-    wanted = CorrectionRequest.of("31 juni", "30 juni", "Juni har 30 dagar.")
+    correction = CorrectionRequest.of("31 juni", "30 juni", "Juni har 30 dagar.")
     made_by = "Bo Almqvist, ordförande"
 
-    told = describe_correction(
-        "§ 62", date(2016, 11, 18), wanted, made_by=made_by, made_on=date(2016, 12, 5)
+    text = describe_correction(
+        "§ 62", date(2016, 11, 18), correction, made_by=made_by, made_on=date(2016, 12, 5)
     )
 
-    assert told == (
+    assert text == (
         "Rättelse av § 62 den 18 november 2016: ”31 juni” ska rätteligen vara ”30 juni”. "
         "Rättelsen är gjord av Bo Almqvist, ordförande, den 5 december 2016."
     )

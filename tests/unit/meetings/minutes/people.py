@@ -35,19 +35,19 @@ ORGANISATIONS = {
 _number = count(1)
 
 
-def person(who: int, *changes: Change, **values: Any) -> Attendee:
+def person(attendee_id: int, *changes: Change, **values: Any) -> Attendee:
     """Build an attendee, present by default."""
-    name, capacity, member = _NAMES[who]
+    name, capacity, member = _NAMES[attendee_id]
     return Attendee(
-        id=who,
-        person_id=100 + who,
+        id=attendee_id,
+        person_id=100 + attendee_id,
         name=name,
         capacity=capacity,
-        position=who,
+        position=attendee_id,
         member_organisation_id=member,
         member_organisation=ORGANISATIONS.get(member or 0, ""),
         changes=changes,
-        **{"chairs": who == CHAIR, **values},
+        **{"chairs": attendee_id == CHAIR, **values},
     )
 
 
@@ -58,9 +58,11 @@ def change(kind: ChangeKind, first: int, last: int | None = None, **values: Any)
 
 def board(*others: Attendee) -> list[Attendee]:
     """Return the five regulars, all present, with ``others`` added or replacing them."""
-    found = {who: person(who) for who in (CHAIR, VICE, KARIN, GORAN, ANNELI)}
-    found.update({other.id: other for other in others})
-    return [found[who] for who in sorted(found)]
+    attendees_by_id = {
+        attendee_id: person(attendee_id) for attendee_id in (CHAIR, VICE, KARIN, GORAN, ANNELI)
+    }
+    attendees_by_id.update({other.id: other for other in others})
+    return [attendees_by_id[attendee_id] for attendee_id in sorted(attendees_by_id)]
 
 
 def paragraph(place: int, heading: str = "Ärende", **values: Any) -> ParagraphFacts:

@@ -50,16 +50,16 @@ from tests.unit.meetings.minutes.test_presence_properties import PLACES, rosters
 YES, NO, ABSTAINS = Choice
 FIVE = (CHAIR, VICE, KARIN, GORAN, ANNELI)
 SIDES = {"yes": PROPOSAL, "no": REJECTION}
-TURNED = {"yes": REJECTION, "no": PROPOSAL}
+REVERSED_SIDES = {"yes": REJECTION, "no": PROPOSAL}
 
 
-def voted(*choices: Choice, **values) -> BallotFacts:
+def open_ballot(*choices: Choice, **values) -> BallotFacts:
     """Return an open ballot of the five, in the order of the roster."""
     votes = tuple(zip(FIVE, choices, strict=False))
     return BallotFacts(1, votes=votes, **{**SIDES, **values})
 
 
-def slips(yes, no, abstains=0, **values) -> BallotFacts:
+def secret_ballot(yes, no, abstains=0, **values) -> BallotFacts:
     counts = {"yes_count": yes, "no_count": no, "abstain_count": abstains}
     return BallotFacts(1, secret=True, **counts, **{**SIDES, **values})
 
@@ -74,30 +74,32 @@ def election(*candidates, lot="", **values) -> BallotFacts:
     )
 
 
-def at(*ballots, others=(), **values) -> MinutesFacts:
-    found = Deliberation(ballots=ballots, **values)
-    return minutes(board(*others), paragraphs=[paragraph(1, deliberation=found)])
+def build_minutes(*ballots, others=(), **values) -> MinutesFacts:
+    deliberation = Deliberation(ballots=ballots, **values)
+    return minutes(board(*others), paragraphs=[paragraph(1, deliberation=deliberation)])
 
 
 def of(ballot, **values):
-    return compute_result(at(ballot, **values), 1, ballot)
+    return compute_result(build_minutes(ballot, **values), 1, ballot)
 
 
 def test_rule_f15_the_simple_majority_of_the_votes_cast_decides():
-    found = of(voted(YES, YES, NO, ABSTAINS, ABSTAINS))
-    assert (found.yes, found.no, found.abstains, found.given) == (2, 1, 2, 5)
-    assert found.passed
-    assert found.winner == "bifall till förslaget"
-    assert found.sentence == (
+    tally = of(open_ballot(YES, YES, NO, ABSTAINS, ABSTAINS))
+    assert (tally.yes, tally.no, tally.abstains, tally.given) == (2, 1, 2, 5)
+    assert tally.passed
+    assert tally.winner == "bifall till förslaget"
+    assert tally.sentence == (
         "Resultat: 2 ja, 1 nej, 2 avstår. Styrelsen har därmed beslutat att bifalla förslaget."
     )
 
 
 def test_a_yes_may_mean_rejection():
-    assert of(voted(YES, YES, YES, NO, **TURNED)).sentence == (
+    assert of(open_ballot(YES, YES, YES, NO, **REVERSED_SIDES)).sentence == (
         "Resultat: 3 ja, 1 nej. Styrelsen har därmed beslutat att avslå förslaget."
     )
-    assert of(voted(NO, NO, NO, YES, **TURNED)).sentence.endswith("att bifalla förslaget.")
+    assert of(open_ballot(NO, NO, NO, YES, **REVERSED_SIDES)).sentence.endswith(
+        "att bifalla förslaget."
+    )
 
 
 @pytest.mark.parametrize(
@@ -111,34 +113,32 @@ def test_a_yes_may_mean_rejection():
         (Majority.UNANIMOUS, 5, True, "det vill säga 5 ja-röster. Kravet är uppfyllt."),
     ],
 )
-def test_rule_f15_a_qualified_majority_is_counted_on_those_present_and_entitled(
-    majority, yes, passes, words
-):
-    found = of(voted(*[YES] * yes, *[ABSTAINS] * (5 - yes), majority=majority))
-    assert found.passed is passes
-    assert words in found.sentence
-    assert not found.tie
+def test_rule_f15_qualified_majority_is_counted_on_entitled_attendees(majority, yes, passes, words):
+    tally = of(open_ballot(*[YES] * yes, *[ABSTAINS] * (5 - yes), majority=majority))
+    assert tally.passed is passes
+    assert words in tally.sentence
+    assert not tally.tie
 
 
-def test_rule_f15_what_does_not_reach_the_majority_is_no():
-    found = of(voted(YES, YES, YES, NO, NO, majority=Majority.TWO_THIRDS))
-    assert found.sentence == (
+def test_rule_f15_ballot_short_of_the_majority_fails():
+    tally = of(open_ballot(YES, YES, YES, NO, NO, majority=Majority.TWO_THIRDS))
+    assert tally.sentence == (
         "Resultat: 3 ja, 2 nej. För bifall krävs två tredjedelar av de 5 närvarande "
         "röstberättigade, det vill säga 4 ja-röster. Kravet är inte uppfyllt. Styrelsen har därmed "
         "beslutat att avslå förslaget."
     )
     alone = minutes([person(CHAIR)], paragraphs=[paragraph(1)])
-    ballot = voted(YES, majority=Majority.UNANIMOUS)
+    ballot = open_ballot(YES, majority=Majority.UNANIMOUS)
     assert (
         "det vill säga 1 ja-röst. Kravet är uppfyllt." in compute_result(alone, 1, ballot).sentence
     )
 
 
 def test_rule_f14_a_tie_waits_for_the_chairs_casting_vote():
-    tied = voted(YES, YES, NO, NO)
-    found = of(tied)
-    assert (found.tie, found.passed, found.undecided, found.winner) == (True, None, True, "")
-    assert found.sentence == (
+    tied = open_ballot(YES, YES, NO, NO)
+    tally = of(tied)
+    assert (tally.tie, tally.passed, tally.undecided, tally.winner) == (True, None, True, "")
+    assert tally.sentence == (
         "Resultat: 2 ja, 2 nej. Vid lika röstetal avgör ordförandens utslagsröst."
     )
     cast = of(replace(tied, casting=NO))
@@ -151,15 +151,15 @@ def test_rule_f14_a_tie_waits_for_the_chairs_casting_vote():
 
 
 def test_rule_f14_a_casting_vote_decides_nothing_where_the_votes_are_not_equal():
-    assert of(voted(YES, YES, NO, casting=NO)).passed
+    assert of(open_ballot(YES, YES, NO, casting=NO)).passed
 
 
 def test_rule_f14_lots_are_drawn_in_an_election():
     tied = election(("Karin Wallmark", 2), ("Göran Lidgren", 2), ("Anneli Nyhlén", 1))
-    found = of(tied)
-    assert found.tied == ("Karin Wallmark", "Göran Lidgren")
-    assert (found.tie, found.undecided, found.winner) == (True, True, "")
-    assert found.sentence.endswith("Vid lika röstetal avgörs valet genom lottning.")
+    tally = of(tied)
+    assert tally.tied == ("Karin Wallmark", "Göran Lidgren")
+    assert (tally.tie, tally.undecided, tally.winner) == (True, True, "")
+    assert tally.sentence.endswith("Vid lika röstetal avgörs valet genom lottning.")
     drawn = of(replace(tied, lot_fell_on="Göran Lidgren"))
     assert drawn.winner == "Göran Lidgren"
     assert drawn.passed
@@ -171,16 +171,18 @@ def test_rule_f14_lots_are_drawn_in_an_election():
     assert of(replace(tied, lot_fell_on="Anneli Nyhlén")).undecided
 
 
-def test_whoever_got_most_votes_is_elected_and_blank_slips_count_for_nobody():
+def test_most_votes_wins_an_election_and_blank_slips_count_for_nobody():
     ballot = election(("Göran Lidgren", 1), ("Karin Wallmark", 3), abstain_count=1)
-    found = of(ballot)
-    assert (found.winner, found.given, found.tie) == ("Karin Wallmark", 5, False)
-    assert found.sentence == (
+    tally = of(ballot)
+    assert (tally.winner, tally.given, tally.tie) == ("Karin Wallmark", 5, False)
+    assert tally.sentence == (
         "Resultat: Karin Wallmark 3 röster, Göran Lidgren 1 röst, 1 blank sedel. Karin Wallmark är "
         "därmed vald."
     )
     assert "2 blanka sedlar" in of(replace(ballot, abstain_count=2)).sentence
-    assert [(row.name, row.where, row.vote) for row in list_vote_rows(at(ballot), ballot)] == [
+    assert [
+        (row.name, row.where, row.vote) for row in list_vote_rows(build_minutes(ballot), ballot)
+    ] == [
         ("Karin Wallmark", "Region Västerbotten", "3 röster"),
         ("Göran Lidgren", "Arbetsförmedlingen", "1 röst"),
     ]
@@ -191,50 +193,52 @@ def test_whoever_got_most_votes_is_elected_and_blank_slips_count_for_nobody():
 
 
 def test_a_ballot_without_votes_decides_nothing():
-    found = of(voted())
-    assert (found.passed, found.tie, found.winner) == (None, False, "")
-    assert found.sentence == "Resultat: 0 ja, 0 nej."
-    assert of(voted(majority=Majority.TWO_THIRDS)).passed is None
+    tally = of(open_ballot())
+    assert (tally.passed, tally.tie, tally.winner) == (None, False, "")
+    assert tally.sentence == "Resultat: 0 ja, 0 nej."
+    assert of(open_ballot(majority=Majority.TWO_THIRDS)).passed is None
 
 
 def test_a_secret_ballot_has_its_counts_and_no_names():
-    ballot = slips(3, 1, 1)
+    ballot = secret_ballot(3, 1, 1)
     assert of(ballot).sentence.startswith("Resultat: 3 ja, 1 nej, 1 avstår.")
-    assert list_vote_rows(at(ballot), ballot) == []
-    assert of(slips(None, None, None)).given == 0
+    assert list_vote_rows(build_minutes(ballot), ballot) == []
+    assert of(secret_ballot(None, None, None)).given == 0
 
 
 def test_rule_k1_to_abstain_counts_for_neither_side_and_not_taking_part_is_no_vote():
-    ballot = voted(YES, NO, NO, ABSTAINS)
-    facts = at(ballot, not_taking_part=(ANNELI,))
+    ballot = open_ballot(YES, NO, NO, ABSTAINS)
+    facts = build_minutes(ballot, not_taking_part=(ANNELI,))
     assert [p.id for p in list_voters(facts, 1)] == [CHAIR, VICE, KARIN, GORAN]
     assert compute_result(facts, 1, ballot).passed is False
     assert abstention_sentences(facts, 1) == ["Göran Lidgren avstår från att rösta."]
     assert not_taking_part_sentences(facts, 1) == ["Anneli Nyhlén deltar inte i beslutet."]
     assert list_missing_voters(facts, 1, ballot) == []
-    assert not_taking_part_sentences(at(), 1) == []
+    assert not_taking_part_sentences(build_minutes(), 1) == []
 
 
 def test_rule_k1_the_chair_cannot_abstain_at_a_tie():
-    tied = voted(ABSTAINS, YES, NO)
-    assert chair_abstains_at_tie(at(tied), 1, tied)
-    assert chair_abstains_at_tie(at(tied), 1, voted(*[ABSTAINS] * 5))
-    assert not chair_abstains_at_tie(at(tied), 1, voted(ABSTAINS, YES, YES))
-    assert not chair_abstains_at_tie(at(tied), 1, voted(YES, ABSTAINS, NO))
+    tied = open_ballot(ABSTAINS, YES, NO)
+    assert chair_abstains_at_tie(build_minutes(tied), 1, tied)
+    assert chair_abstains_at_tie(build_minutes(tied), 1, open_ballot(*[ABSTAINS] * 5))
+    assert not chair_abstains_at_tie(build_minutes(tied), 1, open_ballot(ABSTAINS, YES, YES))
+    assert not chair_abstains_at_tie(build_minutes(tied), 1, open_ballot(YES, ABSTAINS, NO))
     nobody_leads = minutes([person(KARIN), person(GORAN)], paragraphs=[paragraph(1)])
     between_two = BallotFacts(1, votes=((KARIN, YES), (GORAN, NO)))
     assert not chair_abstains_at_tie(nobody_leads, 1, between_two)
 
 
-def test_of_several_ballots_each_abstention_is_told_apart():
-    facts = at(voted(YES, ABSTAINS), voted(YES), *[voted(ABSTAINS)] * 5)
-    told = abstention_sentences(facts, 1)
-    assert told[0] == "Östen Forsmark avstår från att rösta i den första voteringen."
-    assert told[1] == "Ingrid Sandahl avstår från att rösta i den tredje voteringen."
-    assert told[-1] == "Ingrid Sandahl avstår från att rösta i den 7:e voteringen."
+def test_abstentions_name_their_ballot_when_there_are_several():
+    facts = build_minutes(
+        open_ballot(YES, ABSTAINS), open_ballot(YES), *[open_ballot(ABSTAINS)] * 5
+    )
+    sentences = abstention_sentences(facts, 1)
+    assert sentences[0] == "Östen Forsmark avstår från att rösta i den första voteringen."
+    assert sentences[1] == "Ingrid Sandahl avstår från att rösta i den tredje voteringen."
+    assert sentences[-1] == "Ingrid Sandahl avstår från att rösta i den 7:e voteringen."
 
 
-def test_only_those_who_serve_vote_k10_k12():
+def test_only_serving_members_vote_k10_k12():
     people = (
         person(KARIN, change(ChangeKind.RECUSED, 1, 1)),
         person(AKE, change(ChangeKind.SERVING, 1, 1, replaces_id=KARIN)),
@@ -244,19 +248,19 @@ def test_only_those_who_serve_vote_k10_k12():
         person(MAX),
     )
     ballot = BallotFacts(1, votes=((KARIN, YES), (AKE, YES), (MAX, NO), (CHAIR, NO)))
-    facts = at(ballot, others=people)
+    facts = build_minutes(ballot, others=people)
     assert [p.id for p in list_voters(facts, 1)] == [CHAIR, VICE, GORAN, ANNELI, AKE]
     assert [p.id for p in list_ineligible_voters(facts, 1, ballot)] == [KARIN, MAX]
     assert [p.id for p in list_missing_voters(facts, 1, ballot)] == [VICE, GORAN, ANNELI]
-    assert list_missing_voters(facts, 1, slips(1, 1)) == []
+    assert list_missing_voters(facts, 1, secret_ballot(1, 1)) == []
     assert list_missing_voters(facts, 1, election()) == []
-    assert not has_too_many_votes(facts, 1, slips(3, 2))
-    assert has_too_many_votes(facts, 1, slips(3, 2, 1))
+    assert not has_too_many_votes(facts, 1, secret_ballot(3, 2))
+    assert has_too_many_votes(facts, 1, secret_ballot(3, 2, 1))
 
 
 def test_the_table_has_everybody_in_the_order_of_the_roster_with_organisation():
     ballot = BallotFacts(1, votes=((GORAN, NO), (CHAIR, YES), (KARIN, ABSTAINS)))
-    rows = list_vote_rows(at(ballot), ballot)
+    rows = list_vote_rows(build_minutes(ballot), ballot)
     assert [(row.name, row.where, row.vote) for row in rows] == [
         ("Ingrid Sandahl", "Skellefteå kommun", "Ja"),
         ("Karin Wallmark", "Region Västerbotten", "Avstår"),
@@ -264,33 +268,37 @@ def test_the_table_has_everybody_in_the_order_of_the_roster_with_organisation():
     ]
 
 
-def test_what_the_ballot_is_about():
-    assert describe_ballot_question(at(), 1, voted(YES)) == (
+def test_introduction_describes_the_kind_and_sides_of_the_ballot():
+    assert describe_ballot_question(build_minutes(), 1, open_ballot(YES)) == (
         "Votering begärs och verkställs. Ja-röst innebär bifall till förslaget; nej-röst innebär "
         "avslag på förslaget."
     )
-    assert describe_ballot_question(at(), 1, slips(1, 0)).startswith(
+    assert describe_ballot_question(build_minutes(), 1, secret_ballot(1, 0)).startswith(
         "Sluten votering begärs och verkställs."
     )
-    assert describe_ballot_question(at(), 1, BallotFacts(1)).endswith(
+    assert describe_ballot_question(build_minutes(), 1, BallotFacts(1)).endswith(
         "innebär –; nej-röst innebär –."
     )
-    assert describe_ballot_question(at(), 1, election()) == "Valet sker med slutna sedlar."
     assert (
-        describe_ballot_question(at(), 1, election(secret=False))
+        describe_ballot_question(build_minutes(), 1, election()) == "Valet sker med slutna sedlar."
+    )
+    assert (
+        describe_ballot_question(build_minutes(), 1, election(secret=False))
         == "Valet sker genom öppen omröstning."
     )
 
 
 def test_own_words_label_a_side_but_do_not_say_what_was_decided():
-    ballot = voted(YES, yes_means="avslag på ansökan")
+    ballot = open_ballot(YES, yes_means="avslag på ansökan")
 
-    assert "Ja-röst innebär avslag på ansökan;" in describe_ballot_question(at(), 1, ballot)
+    assert "Ja-röst innebär avslag på ansökan;" in describe_ballot_question(
+        build_minutes(), 1, ballot
+    )
     assert of(ballot).sentence.endswith("beslutat att bifalla förslaget.")
 
 
 def test_a_ballot_that_release_2_stored_repeats_the_words_of_the_winning_side():
-    ballot = voted(NO, yes=None, no=None, yes_means="alternativ A", no_means="alternativ B")
+    ballot = open_ballot(NO, yes=None, no=None, yes_means="alternativ A", no_means="alternativ B")
 
     assert of(ballot).sentence.endswith("i enlighet med det vinnande förslaget: alternativ B.")
 
@@ -300,68 +308,82 @@ choices = st.lists(st.sampled_from(Choice), min_size=1, max_size=5)
 
 @given(choices, st.sampled_from([None, YES, NO]), st.sampled_from(Majority))
 def test_totals_sentence_and_outcome_agree_for_any_votes(given_votes, casting, majority):
-    ballot = voted(*given_votes, casting=casting, majority=majority)
-    found = of(ballot)
-    assert found.given == len(given_votes) <= len(list_voters(at(ballot), 1))
-    assert found.sentence.startswith(f"Resultat: {found.yes} ja, {found.no} nej")
-    assert ("avstår" in found.sentence) == (found.abstains > 0)
-    assert ("därmed beslutat" in found.sentence) == (found.passed is not None)
-    assert ("utslagsröst" in found.sentence) == found.tie
+    ballot = open_ballot(*given_votes, casting=casting, majority=majority)
+    tally = of(ballot)
+    assert tally.given == len(given_votes) <= len(list_voters(build_minutes(ballot), 1))
+    assert tally.sentence.startswith(f"Resultat: {tally.yes} ja, {tally.no} nej")
+    assert ("avstår" in tally.sentence) == (tally.abstains > 0)
+    assert ("därmed beslutat" in tally.sentence) == (tally.passed is not None)
+    assert ("utslagsröst" in tally.sentence) == tally.tie
     winners = {True: "bifall till förslaget", False: "avslag på förslaget", None: ""}
-    assert found.winner == winners[found.passed]
-    if majority is Majority.SIMPLE and found.yes != found.no:
-        assert found.passed is (found.yes > found.no)
+    assert tally.winner == winners[tally.passed]
+    if majority is Majority.SIMPLE and tally.yes != tally.no:
+        assert tally.passed is (tally.yes > tally.no)
 
 
 @given(choices, st.sampled_from([None, YES, NO]))
 def test_a_ballot_turned_round_has_the_opposite_outcome_and_the_same_winner(given_votes, casting):
     swap = {YES: NO, NO: YES, ABSTAINS: ABSTAINS, None: None}
-    one = of(voted(*given_votes, casting=casting))
-    other = of(
-        voted(
+    original = of(open_ballot(*given_votes, casting=casting))
+    reversed_tally = of(
+        open_ballot(
             *[swap[choice] for choice in given_votes],
             casting=swap[casting],
-            **TURNED,
+            **REVERSED_SIDES,
         )
     )
-    assert (one.yes, one.no, one.abstains) == (other.no, other.yes, other.abstains)
-    assert (one.tie, one.winner) == (other.tie, other.winner)
-    assert one.passed is None if other.passed is None else one.passed is not other.passed
+    assert (original.yes, original.no, original.abstains) == (
+        reversed_tally.no,
+        reversed_tally.yes,
+        reversed_tally.abstains,
+    )
+    assert (original.tie, original.winner) == (reversed_tally.tie, reversed_tally.winner)
+    assert (
+        original.passed is None
+        if reversed_tally.passed is None
+        else original.passed is not reversed_tally.passed
+    )
 
 
 @given(st.lists(st.integers(0, 4), max_size=4), st.data())
 def test_an_election_is_decided_when_one_leads_or_the_lot_has_fallen(votes, data):
     names = [f"Kandidat {number}" for number in range(len(votes))]
     lot = data.draw(st.sampled_from(["", *names]))
-    found = of(election(*zip(names, votes, strict=True), lot=lot))
+    tally = of(election(*zip(names, votes, strict=True), lot=lot))
     top = max(votes, default=0)
     leading = [name for name, number in zip(names, votes, strict=True) if top and number == top]
-    assert found.tie == (len(leading) > 1)
-    assert bool(found.winner) == (len(leading) == 1 or lot in leading)
-    assert found.winner in {"", *leading}
-    assert ("är därmed vald" in found.sentence) == bool(found.winner)
+    assert tally.tie == (len(leading) > 1)
+    assert bool(tally.winner) == (len(leading) == 1 or lot in leading)
+    assert tally.winner in {"", *leading}
+    assert ("är därmed vald" in tally.sentence) == bool(tally.winner)
 
 
 @given(rosters(), st.integers(1, PLACES), st.data())
 def test_voters_are_among_those_who_serve_for_any_attendance(people, place, data):
     table = minutes(people, PLACES).table
     serving = [service.person.id for service in table.serving(place)]
-    out = data.draw(st.sets(st.sampled_from(serving))) if serving else set()
-    votes = tuple((key, data.draw(st.sampled_from(Choice))) for key in serving if key not in out)
+    non_participants = data.draw(st.sets(st.sampled_from(serving))) if serving else set()
+    votes = tuple(
+        (key, data.draw(st.sampled_from(Choice))) for key in serving if key not in non_participants
+    )
     ballot = BallotFacts(1, votes=votes, **SIDES)
-    held = Deliberation(ballots=(ballot,), not_taking_part=tuple(out))
+    deliberation = Deliberation(ballots=(ballot,), not_taking_part=tuple(non_participants))
     paragraphs = [paragraph(each) for each in range(1, PLACES + 1)]
-    paragraphs[place - 1] = replace(paragraphs[place - 1], deliberation=held)
+    paragraphs[place - 1] = replace(paragraphs[place - 1], deliberation=deliberation)
     facts = minutes(people, paragraphs=paragraphs)
-    may = {person.id for person in list_voters(facts, place)}
-    assert may == set(serving) - out
+    entitled_ids = {person.id for person in list_voters(facts, place)}
+    assert entitled_ids == set(serving) - non_participants
     assert (
         list_ineligible_voters(facts, place, ballot)
         == list_missing_voters(facts, place, ballot)
         == []
     )
     assert not has_too_many_votes(facts, place, ballot)
-    assert compute_result(facts, place, ballot).given == len(may) <= table.quorum(place).serving
+    assert (
+        compute_result(facts, place, ballot).given
+        == len(entitled_ids)
+        <= table.quorum(place).serving
+    )
     assert {row.name for row in list_vote_rows(facts, ballot)} == {
-        person.name for person in people if person.id in may
+        person.name for person in people if person.id in entitled_ids
     }

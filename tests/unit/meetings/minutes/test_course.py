@@ -24,15 +24,15 @@ from tests.unit.meetings.minutes.people import board, minutes, paragraph
 DAY = Hours(date(2016, 11, 18), time(9), time(14))
 
 
-def told(order, added=()):
+def map_order_notes(order, added=()):
     """Return the notes at each place when the agenda items are taken in this order."""
     rows = [
         paragraph(place, agenda_position=item, agenda_number=str(item or ""), added=item in added)
         for place, item in enumerate(order, start=1)
     ]
     facts = minutes(board(), paragraphs=rows)
-    found = {place: course_sentences(facts, place) for place in range(1, len(rows) + 1)}
-    return {place: words for place, words in found.items() if words}
+    notes_by_place = {place: course_sentences(facts, place) for place in range(1, len(rows) + 1)}
+    return {place: words for place, words in notes_by_place.items() if words}
 
 
 @pytest.mark.parametrize(
@@ -46,24 +46,24 @@ def told(order, added=()):
         ([1, None, 3, 2, None], {3: ["Ärende 3 på dagordningen behandlas före ärende 2."]}),
     ],
 )
-def test_an_item_taken_out_of_its_order_is_told_where_it_was_taken_up(order, sentences):
-    assert told(order) == sentences
+def test_item_out_of_order_is_noted_where_it_was_taken_up(order, sentences):
+    assert map_order_notes(order) == sentences
 
 
-def test_what_was_added_at_the_meeting_has_no_turn_to_be_taken_out_of():
-    assert told([1, 4, 2, 3], added={4}) == {}
+def test_item_added_at_the_meeting_is_never_out_of_order():
+    assert map_order_notes([1, 4, 2, 3], added={4}) == {}
 
 
 @given(st.permutations(list(range(1, 9))))
 def test_as_few_items_as_possible_are_said_to_be_out_of_order(order):
-    found = told(order)
-    kept = [item for place, item in enumerate(order, 1) if place not in found]
-    assert kept == sorted(kept)
-    assert bool(found) is (order != sorted(order))
-    assert all(len(words) == 1 for words in found.values())
+    notes_by_place = map_order_notes(order)
+    items_in_order = [item for place, item in enumerate(order, 1) if place not in notes_by_place]
+    assert items_in_order == sorted(items_in_order)
+    assert bool(notes_by_place) is (order != sorted(order))
+    assert all(len(words) == 1 for words in notes_by_place.values())
 
 
-def test_closed_doors_and_adjournments_are_told_at_their_paragraph():
+def test_closed_doors_and_adjournments_are_noted_at_their_paragraph():
     rows = [paragraph(1), paragraph(2, behind_closed_doors=True)]
     facts = minutes(board(), paragraphs=rows, breaks=(Break(1, 2, time(11, 30), time(12, 30)),))
     assert course_sentences(facts, 1) == break_sentences(facts, 1) == []
@@ -85,7 +85,7 @@ def test_an_adjournment_lies_within_the_meetings_times(start, end, code):
     assert check_break(DAY, Break(0, 0, start, end), ended=True) == code
 
 
-def test_an_adjournment_is_not_told_twice_and_an_open_meeting_has_no_end():
+def test_adjournments_cannot_overlap_and_an_open_meeting_has_no_end():
     others = [Break(1, 1, time(11), time(12))]
     for start, end in ((time(11, 30), time(12, 30)), (time(10), time(11, 1))):
         fault = check_break(DAY, Break(0, 0, start, end), ended=False, others=others)

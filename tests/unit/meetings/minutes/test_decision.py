@@ -41,7 +41,7 @@ from tests.unit.meetings.minutes.matters import (
 
 JUNE = date(2017, 6, 4)
 TABLED = Ending(Outcome.TABLED, until=JUNE)
-BACK = Ending(Outcome.REFERRED_BACK, "för ny beredning")
+REFERRED_BACK = Ending(Outcome.REFERRED_BACK, "för ny beredning")
 TABLING = "bordlägga ärendet till sammanträdet den 4 juni 2017"
 DRAFT = draft_from_proposal(POINTS)
 GRANT = grant(600)
@@ -53,7 +53,7 @@ def decided(*acts, **values):
     return compute_decision(*matter(*acts, **values))
 
 
-def test_the_words_of_a_clause_mean_nothing():
+def test_clause_wording_does_not_affect_ruling_or_outcome():
     decision = decided(proposal=[TABLING, REJECTED_CLAUSE], ruling=GRANT)
 
     assert (decision.ruling, decision.ending) == (GRANT, Ending())
@@ -132,16 +132,16 @@ def test_several_tabled_points_share_one_clause_and_leave_the_ruling():
     assert (decision.texts, decision.ruling) == ((*GRANT.clauses, PLAN, tabled), GRANT)
 
 
-def test_points_that_go_different_ways_come_back_each_in_its_own():
+def test_tabled_and_referred_points_return_separately():
     facts, paragraph = matter(
-        draft=DRAFT.with_postponement(BACK, [3]).with_postponement(TABLED, [2])
+        draft=DRAFT.with_postponement(REFERRED_BACK, [3]).with_postponement(TABLED, [2])
     )
 
     returning = list_returning(facts, paragraph)
 
     assert [(each.ending, each.clauses) for each in returning] == [
         (TABLED, (BUDGET,)),
-        (BACK, (STAFF,)),
+        (REFERRED_BACK, (STAFF,)),
     ]
     assert describe_outcome(facts, paragraph) == (
         "En del av ärendet bordläggs till sammanträdet den 4 juni 2017. "
@@ -149,7 +149,7 @@ def test_points_that_go_different_ways_come_back_each_in_its_own():
     )
 
 
-@pytest.mark.parametrize(("ending", "clauses"), [(TABLED, POINTS), (BACK, ())])
+@pytest.mark.parametrize(("ending", "clauses"), [(TABLED, POINTS), (REFERRED_BACK, ())])
 def test_a_tabled_matter_returns_with_its_proposal_and_a_referred_one_without(ending, clauses):
     (returning,) = list_returning(*matter(draft=DRAFT.with_postponement(ending)))
 
@@ -180,7 +180,7 @@ def test_rule_f13_only_tabling_and_taking_note_need_no_quorum():
     assert not decided(draft=DRAFT.with_postponement(TABLED)).needs_quorum
     assert not decided(proposal=[NOTED_CLAUSE]).needs_quorum
     assert decided(draft=DRAFT.with_postponement(TABLED, [2])).needs_quorum
-    assert decided(draft=DRAFT.with_postponement(BACK)).needs_quorum
+    assert decided(draft=DRAFT.with_postponement(REFERRED_BACK)).needs_quorum
 
 
 @st.composite
@@ -198,15 +198,17 @@ def motions_on_a_grant(draw):
     return drawn
 
 
-def own_texts(moved):
-    return set(moved.ruling.clauses if moved.ruling else filter(None, [moved.text]))
+def get_motion_texts(moved_motion):
+    return set(
+        moved_motion.ruling.clauses if moved_motion.ruling else filter(None, [moved_motion.text])
+    )
 
 
-def check_follows(before, after, question, winner, paragraph):
+def assert_decision_follows_winner(before, after, question, winner, paragraph):
     """Assert that one answer has changed the decision as the winner says, and no further."""
     won, lost = (motion_of(paragraph, side) for side in (winner, question.opposite(winner)))
     if lost:
-        assert own_texts(lost).isdisjoint(after.texts)
+        assert get_motion_texts(lost).isdisjoint(after.texts)
         assert lost.ruling is None or after.ruling != lost.ruling
     if won is None and question.sides == (PROPOSAL, REJECTION) and winner == REJECTION:
         assert {*POINTS, *GRANT.clauses}.isdisjoint(after.texts)
@@ -222,25 +224,29 @@ def check_follows(before, after, question, winner, paragraph):
         if won.kind in motions.POSTPONING:
             assert after.postponements[-1].keys == won.keys
         elif not after.postponements:
-            assert own_texts(won) <= set(after.texts)
+            assert get_motion_texts(won) <= set(after.texts)
             assert won.ruling is None or after.ruling == won.ruling
 
 
 @given(motions_on_a_grant(), st.data())
-def test_rule_dec_the_decision_follows_each_winner_and_returns_when_it_is_taken_back(moved, data):
+def test_rule_dec_decision_follows_each_winner_and_reverts_on_undo(moved, data):
     facts, paragraph = matter(*moved, ruling=GRANT)
     acts = []
     while pending := list_pending(facts, paragraph):
         before, earlier = compute_decision(facts, paragraph), paragraph.deliberation
         winner, loser = data.draw(st.permutations(pending[0].sides))
-        ways = [finding(winner, loser), ballot(winner, loser, 3, 2), ballot(loser, winner, 1, 4)]
-        acts.append(data.draw(st.sampled_from(ways)))
+        equivalent_acts = [
+            finding(winner, loser),
+            ballot(winner, loser, 3, 2),
+            ballot(loser, winner, 1, 4),
+        ]
+        acts.append(data.draw(st.sampled_from(equivalent_acts)))
         assert len(acts) <= 2 * len(moved) + 1
 
         facts, paragraph = matter(*moved, *acts, ruling=GRANT)
 
         after = compute_decision(facts, paragraph)
-        check_follows(before, after, pending[0], winner, paragraph)
+        assert_decision_follows_winner(before, after, pending[0], winner, paragraph)
         ruled = tuple(c.text for c in after.clauses if c.source is ClauseSource.RULING)
         is_settling = after.ruling and not after.ruling.verdict.postpones
         assert ruled == (after.ruling.clauses if is_settling else ())
@@ -251,12 +257,12 @@ def test_rule_dec_the_decision_follows_each_winner_and_returns_when_it_is_taken_
 
 
 def test_a_matter_is_decided_when_its_last_question_is_answered():
-    referral = motion(1, MotionKind.REFERRAL_BACK, ending=BACK)
+    referral = motion(1, MotionKind.REFERRAL_BACK, ending=REFERRED_BACK)
     acts = (referral, motion(2, MotionKind.REJECTION), finding(TODAY, referral))
 
     assert decided(*acts).ending == Ending()
     assert decided(*acts, finding(PROPOSAL, REJECTION)).ending == Ending(Outcome.DECIDED)
-    assert decided(*acts, ballot(referral, TODAY, 3, 2)).ending == BACK
+    assert decided(*acts, ballot(referral, TODAY, 3, 2)).ending == REFERRED_BACK
 
 
 def test_a_ruling_can_be_entered_under_an_amendment_of_a_proposal_in_words():

@@ -38,7 +38,7 @@ from tests.unit.meetings.minutes.matters import (
     motion,
 )
 
-TABLED, BACK = Ending(Outcome.TABLED), Ending(Outcome.REFERRED_BACK, "för ny beredning")
+TABLED, REFERRED_BACK = Ending(Outcome.TABLED), Ending(Outcome.REFERRED_BACK, "för ny beredning")
 GRANT = grant(600)
 DRAFT = draft_from_proposal(POINTS)
 GRANT_DRAFT = draft_from_proposal([*GRANT.clauses, *POINTS], GRANT)
@@ -54,14 +54,16 @@ def list_codes(facts, paragraph, **how):
     return [p.code.removeprefix("freeze.") for p in decision_problems(facts, paragraph, **how)]
 
 
-def codes(*acts, **values):
+def list_problem_codes(*acts, **values):
     return list_codes(*matter(*acts, **values))
 
 
-def test_what_nobody_opposes_needs_no_question():
-    assert codes(ruling=GRANT) == []
-    assert codes(motion(1, MotionKind.APPROVAL), replace(AGAINST, withdrawn=True)) == []
-    assert codes(finding(*POINT_OF_ORDER.sides)) == []
+def test_unopposed_proposal_needs_no_question():
+    assert list_problem_codes(ruling=GRANT) == []
+    assert (
+        list_problem_codes(motion(1, MotionKind.APPROVAL), replace(AGAINST, withdrawn=True)) == []
+    )
+    assert list_problem_codes(finding(*POINT_OF_ORDER.sides)) == []
 
 
 @pytest.mark.parametrize(("ruling", "weight"), [(None, Severity.WARNING), (GRANT, Severity.ERROR)])
@@ -71,8 +73,8 @@ def test_rule_k6_a_motion_that_was_never_put_stops_the_lock_where_there_is_a_rul
     (problem,) = decision_problems(*matter(*acts, ruling=ruling))
 
     assert (problem.code, problem.weight) == ("freeze.motion_not_put", weight)
-    assert codes(*acts, ballot(REJECTION, PROPOSAL, 1, 4), ruling=ruling) == []
-    assert codes(AGAINST, draft=DRAFT.with_postponement(TABLED)) == []
+    assert list_problem_codes(*acts, ballot(REJECTION, PROPOSAL, 1, 4), ruling=ruling) == []
+    assert list_problem_codes(AGAINST, draft=DRAFT.with_postponement(TABLED)) == []
 
 
 @pytest.mark.parametrize(
@@ -94,25 +96,29 @@ def test_a_question_must_name_what_was_moved(act):
 def test_the_chair_may_be_overruled_by_a_vote_but_not_overrule_it():
     vote = ballot(PROPOSAL, REJECTION, 2, 3)
 
-    assert codes(APPROVED, vote) == []
-    assert codes(vote, FELL) == []
-    assert codes(vote, APPROVED) == ["ballot_against"]
+    assert list_problem_codes(APPROVED, vote) == []
+    assert list_problem_codes(vote, FELL) == []
+    assert list_problem_codes(vote, APPROVED) == ["ballot_against"]
 
 
 def test_a_motion_about_something_that_is_gone_is_refused():
     against_addition = replace(AGAINST, target_id=ADDITION.id)
 
-    assert codes(AMENDMENT, finding(AMENDMENT, PROPOSAL), draft=DRAFT.without_clause(2)) == [
+    assert list_problem_codes(
+        AMENDMENT, finding(AMENDMENT, PROPOSAL), draft=DRAFT.without_clause(2)
+    ) == ["motion_without_parts"]
+    assert list_problem_codes(replace(ADDITION, withdrawn=True), against_addition) == [
         "motion_without_parts"
     ]
-    assert codes(replace(ADDITION, withdrawn=True), against_addition) == ["motion_without_parts"]
 
 
 def test_an_amendment_that_replaces_the_ruling_must_carry_one():
     words = replace(LESS, text="sänka beloppet", ruling=None)
 
-    assert codes(words, finding(words, PROPOSAL), ruling=GRANT) == ["motion_without_ruling"]
-    assert codes(LESS, finding(LESS, PROPOSAL), ruling=GRANT) == []
+    assert list_problem_codes(words, finding(words, PROPOSAL), ruling=GRANT) == [
+        "motion_without_ruling"
+    ]
+    assert list_problem_codes(LESS, finding(LESS, PROPOSAL), ruling=GRANT) == []
 
 
 @pytest.mark.parametrize(
@@ -123,40 +129,40 @@ def test_an_amendment_that_replaces_the_ruling_must_carry_one():
         ([APPROVED], DRAFT.with_outcome(Outcome.WITHDRAWN), True),
         ([APPROVED], GRANT_DRAFT.with_outcome(Outcome.NOTED), True),
         ([TABLING, finding(TODAY, TABLING)], DRAFT.with_postponement(TABLED), True),
-        ([TABLING, finding(TODAY, TABLING)], DRAFT.with_postponement(BACK), False),
-        ([TABLING, finding(TABLING, TODAY)], DRAFT.with_postponement(BACK), True),
+        ([TABLING, finding(TODAY, TABLING)], DRAFT.with_postponement(REFERRED_BACK), False),
+        ([TABLING, finding(TABLING, TODAY)], DRAFT.with_postponement(REFERRED_BACK), True),
         ([AMENDMENT, finding(AMENDMENT, PROPOSAL)], DRAFT.with_postponement(TABLED, [2]), True),
         ([AMENDMENT, finding(AMENDMENT, PROPOSAL)], DRAFT.with_postponement(TABLED, [3]), False),
     ],
 )
 def test_an_outcome_cannot_go_against_a_question(acts, draft, refused):
-    assert codes(*acts, draft=draft) == ["outcome_against"] * refused
+    assert list_problem_codes(*acts, draft=draft) == ["outcome_against"] * refused
 
 
 def test_a_motion_about_more_than_was_tabled_is_put_for_the_rest():
     draft, wider = DRAFT.with_postponement(TABLED, [2]), replace(AMENDMENT, keys=(2, 3))
 
-    assert codes(AMENDMENT, draft=draft) == []
-    assert codes(wider, draft=draft) == ["motion_not_put"]
-    assert codes(wider, finding(wider, PROPOSAL), draft=draft) == []
+    assert list_problem_codes(AMENDMENT, draft=draft) == []
+    assert list_problem_codes(wider, draft=draft) == ["motion_not_put"]
+    assert list_problem_codes(wider, finding(wider, PROPOSAL), draft=draft) == []
 
 
-def test_what_is_tabled_is_not_settled_afterwards():
-    assert codes(TABLING, finding(TABLING, TODAY), APPROVED) == ["ballot_against"]
+def test_tabled_matter_cannot_be_decided_afterwards():
+    assert list_problem_codes(TABLING, finding(TABLING, TODAY), APPROVED) == ["ballot_against"]
 
 
 @pytest.mark.parametrize(("instead", "refused"), [(None, True), (grant(5), True), (REFUSAL, False)])
 def test_rule_k6_a_proposal_that_fell_needs_the_opposite_ruling(instead, refused):
     draft = replace(GRANT_DRAFT, ruling_if_rejected=instead)
 
-    assert codes(FELL, ruling=GRANT, draft=draft) == ["ruling_missing"] * refused
+    assert list_problem_codes(FELL, ruling=GRANT, draft=draft) == ["ruling_missing"] * refused
 
 
 def test_rule_k6_a_proposal_that_won_is_the_ruling():
     changed = {"ruling": GRANT, "draft": replace(GRANT_DRAFT, ruling=grant(200))}
 
-    assert codes(LESS, finding(PROPOSAL, LESS), **changed) == ["ballot_against"]
-    assert codes(AMENDMENT, finding(PROPOSAL, AMENDMENT), **changed) == []
+    assert list_problem_codes(LESS, finding(PROPOSAL, LESS), **changed) == ["ballot_against"]
+    assert list_problem_codes(AMENDMENT, finding(PROPOSAL, AMENDMENT), **changed) == []
 
 
 def test_a_stored_decision_that_no_longer_follows_is_refused_until_it_is_locked():
@@ -176,16 +182,16 @@ def test_a_postponement_that_release_2_stored_in_free_text_is_stated_again():
     assert list_codes(facts, stored) == ["outcome_not_said"]
 
 
-def is_asked(*acts, title="", **values):
+def needs_confirmation(*acts, title="", **values):
     facts, paragraph = matter(*acts, **values)
     return bool(list(confirmation_problems(paragraph, compute_decision(facts, paragraph), title)))
 
 
 def test_free_text_is_confirmed_where_a_matter_is_at_stake():
-    assert is_asked(ruling=GRANT, title="ansökan")
-    assert is_asked(title="ansökan")
-    assert not is_asked(ruling=GRANT, proposal=(), title="ansökan")
-    assert is_asked(
+    assert needs_confirmation(ruling=GRANT, title="ansökan")
+    assert needs_confirmation(title="ansökan")
+    assert not needs_confirmation(ruling=GRANT, proposal=(), title="ansökan")
+    assert needs_confirmation(
         ADDITION, finding(ADDITION, REJECTION), ruling=GRANT, proposal=(), title="ansökan"
     )
 
@@ -193,24 +199,24 @@ def test_free_text_is_confirmed_where_a_matter_is_at_stake():
 def test_text_that_differs_from_the_proposal_is_confirmed_after_a_question():
     added = DRAFT.with_clause("tacka", ClauseSource.FREE)
 
-    assert not is_asked(draft=added)
-    assert not is_asked(APPROVED)
-    assert not is_asked(AMENDMENT, finding(AMENDMENT, PROPOSAL))
-    assert is_asked(APPROVED, draft=added)
-    assert is_asked(APPROVED, draft=DRAFT.without_clause(2))
+    assert not needs_confirmation(draft=added)
+    assert not needs_confirmation(APPROVED)
+    assert not needs_confirmation(AMENDMENT, finding(AMENDMENT, PROPOSAL))
+    assert needs_confirmation(APPROVED, draft=added)
+    assert needs_confirmation(APPROVED, draft=DRAFT.without_clause(2))
 
 
-def elect(name):
+def build_election(name):
     return BallotFacts(0, BallotKind.ELECTION, candidates=(CandidateFacts(name, 3),))
 
 
 def test_rule_k6_an_election_is_confirmed_and_the_answer_lapses_with_another_winner():
-    facts, paragraph = matter(elect("Karin Ek"))
+    facts, paragraph = matter(build_election("Karin Ek"))
     decision = compute_decision(facts, paragraph)
     statement = find_confirmation_query(paragraph, decision).statement
     draft = replace(DRAFT, confirmation=Confirmation(decision.digest, "Helena", statement))
 
-    assert is_asked(elect("Karin Ek"))
-    assert not is_asked(elect("Karin Ek"), draft=draft)
-    assert is_asked(elect("Göran Ek"), draft=draft)
-    assert is_asked(elect("Karin Ek"), draft=draft.without_clause(2))
+    assert needs_confirmation(build_election("Karin Ek"))
+    assert not needs_confirmation(build_election("Karin Ek"), draft=draft)
+    assert needs_confirmation(build_election("Göran Ek"), draft=draft)
+    assert needs_confirmation(build_election("Karin Ek"), draft=draft.without_clause(2))

@@ -40,41 +40,41 @@ from tests.unit.meetings.minutes.people import (
 
 YES, NO, ABSTAINS = Choice
 FIVE = (CHAIR, VICE, KARIN, GORAN, ANNELI)
-MEANS = {"yes": PROPOSAL, "no": REJECTION}
-ALL_YES = BallotFacts(1, votes=tuple((who, YES) for who in FIVE), **MEANS)
+SIDES = {"yes": PROPOSAL, "no": REJECTION}
+ALL_YES = BallotFacts(1, votes=tuple((who, YES) for who in FIVE), **SIDES)
 
 
-def found(*others, closed_at=None, **values):
+def list_problems(*others, closed_at=None, **values):
     people = board(*others)
     facts = minutes(people, paragraphs=[paragraph(1, deliberation=Deliberation(**values))])
     facts = replace(facts, closed_at=closed_at)
     return list(check_deliberation(facts, facts.at(1)))
 
 
-def codes(*others, **values):
-    return [problem.code.removeprefix("freeze.") for problem in found(*others, **values)]
+def list_problem_codes(*others, **values):
+    return [problem.code.removeprefix("freeze.") for problem in list_problems(*others, **values)]
 
 
-def motion(number=1, kind=MotionKind.APPROVAL, who=KARIN, **values):
-    return MotionFacts(number, kind, (who,), **values)
+def build_motion(number=1, kind=MotionKind.APPROVAL, mover=KARIN, **values):
+    return MotionFacts(number, kind, (mover,), **values)
 
 
 def test_a_paragraph_where_nothing_happened_lacks_nothing():
-    assert found() == []
-    assert found(ballots=(ALL_YES,)) == []
+    assert list_problems() == []
+    assert list_problems(ballots=(ALL_YES,)) == []
 
 
 def test_a_motion_by_somebody_who_does_not_serve_stops_the_freezing():
     away = person(KARIN, present=False)
-    assert codes(away, motions=(motion(),)) == ["mover_not_serving"]
-    assert codes(away, motions=(motion(withdrawn=True),)) == []
+    assert list_problem_codes(away, motions=(build_motion(),)) == ["mover_not_serving"]
+    assert list_problem_codes(away, motions=(build_motion(withdrawn=True),)) == []
 
 
 def test_rule_k6_a_ballot_without_votes_or_with_an_undecided_tie_stops_the_freezing():
-    empty = BallotFacts(1, **MEANS)
-    assert codes(ballots=(empty,)) == ["ballot_empty"]
-    tied = BallotFacts(1, secret=True, yes_count=2, no_count=2, abstain_count=1, **MEANS)
-    (problem,) = found(ballots=(tied,))
+    empty = BallotFacts(1, **SIDES)
+    assert list_problem_codes(ballots=(empty,)) == ["ballot_empty"]
+    tied = BallotFacts(1, secret=True, yes_count=2, no_count=2, abstain_count=1, **SIDES)
+    (problem,) = list_problems(ballots=(tied,))
     assert problem.sentence == "§ 57: omröstningen slutade lika. Ange ordförandens utslagsröst."
     lots = BallotFacts(
         1,
@@ -82,60 +82,67 @@ def test_rule_k6_a_ballot_without_votes_or_with_an_undecided_tie_stops_the_freez
         secret=True,
         candidates=(CandidateFacts("Karin", 2), CandidateFacts("Göran", 2)),
     )
-    assert found(ballots=(lots,))[0].sentence.endswith("Ange vem lotten föll på.")
-    assert codes(ballots=(replace(lots, lot_fell_on="Karin"),)) == []
+    assert list_problems(ballots=(lots,))[0].sentence.endswith("Ange vem lotten föll på.")
+    assert list_problem_codes(ballots=(replace(lots, lot_fell_on="Karin"),)) == []
 
 
 def test_rule_k6_everybody_who_serves_has_a_vote_in_an_open_ballot():
-    ballot = BallotFacts(1, votes=ALL_YES.votes[:3], **MEANS)
-    (problem,) = found(ballots=(ALL_YES, ballot))
+    ballot = BallotFacts(1, votes=ALL_YES.votes[:3], **SIDES)
+    (problem,) = list_problems(ballots=(ALL_YES, ballot))
     assert problem.sentence == (
         "§ 57: i omröstning 2 saknas hur Göran Lidgren och Anneli Nyhlén röstade. Ange ja, nej "
         "eller avstår."
     )
-    assert codes(ballots=(ballot,), not_taking_part=(GORAN, ANNELI)) == []
+    assert list_problem_codes(ballots=(ballot,), not_taking_part=(GORAN, ANNELI)) == []
 
 
 def test_rule_k12_votes_by_those_who_no_longer_serve_stop_the_freezing():
     recused = person(KARIN, change(ChangeKind.RECUSED, 1, 1))
-    problems = found(recused, ballots=(ALL_YES,))
+    problems = list_problems(recused, ballots=(ALL_YES,))
     assert [each.code for each in problems] == ["freeze.ballot_too_many", "freeze.vote_not_serving"]
     assert "har Karin Wallmark en röst men deltar inte" in problems[1].sentence
     both = (person(GORAN, present=False), recused)
-    assert "Karin Wallmark och Göran Lidgren röster" in found(*both, ballots=(ALL_YES,))[1].sentence
+    assert (
+        "Karin Wallmark och Göran Lidgren röster"
+        in list_problems(*both, ballots=(ALL_YES,))[1].sentence
+    )
 
 
 def test_rule_k1_a_chair_who_abstained_at_a_tie_stops_the_freezing():
     votes = ((CHAIR, ABSTAINS), (VICE, YES), (KARIN, YES), (GORAN, NO), (ANNELI, NO))
-    ballot = BallotFacts(1, votes=votes, casting=YES, **MEANS)
-    assert codes(ballots=(ballot,)) == ["chair_abstains"]
+    ballot = BallotFacts(1, votes=votes, casting=YES, **SIDES)
+    assert list_problem_codes(ballots=(ballot,)) == ["chair_abstains"]
 
 
-def test_whoever_takes_no_part_must_serve():
-    assert codes(person(KARIN, present=False), not_taking_part=(KARIN,)) == [
+def test_non_participant_must_be_a_serving_member():
+    assert list_problem_codes(person(KARIN, present=False), not_taking_part=(KARIN,)) == [
         "not_taking_part_absent"
     ]
-    assert codes(not_taking_part=(KARIN, 99)) == []
+    assert list_problem_codes(not_taking_part=(KARIN, 99)) == []
 
 
 def test_rule_k2_a_dissent_by_one_who_was_not_there_or_too_late_stops_the_freezing():
     dissent = DissentFacts(1, KARIN, time(13))
-    assert codes(dissents=(dissent,), closed_at=time(14)) == []
-    assert codes(person(KARIN, present=False), dissents=(dissent,)) == ["dissent_not_taking_part"]
-    assert codes(dissents=(dissent,), closed_at=time(12)) == ["dissent_late"]
-    (problem,) = found(dissents=(replace(dissent, attendee_id=99),))
+    assert list_problem_codes(dissents=(dissent,), closed_at=time(14)) == []
+    assert list_problem_codes(person(KARIN, present=False), dissents=(dissent,)) == [
+        "dissent_not_taking_part"
+    ]
+    assert list_problem_codes(dissents=(dissent,), closed_at=time(12)) == ["dissent_late"]
+    (problem,) = list_problems(dissents=(replace(dissent, attendee_id=99),))
     assert problem.sentence.startswith("§ 57: – har reserverat sig")
 
 
-def test_the_list_of_paragraphs_tells_of_ballots_and_what_is_wrong_in_them():
-    def mark(ballot):
-        happened = Deliberation(ballots=(ballot,))
-        one = paragraph(1, clauses=("bevilja",), proposal=("bevilja",), deliberation=happened)
-        facts = minutes(board(), paragraphs=[one])
-        return compute_progress_mark(facts, one)
+def test_paragraph_status_reflects_ballots_and_their_problems():
+    def get_mark(ballot):
+        deliberation = Deliberation(ballots=(ballot,))
+        voted_paragraph = paragraph(
+            1, clauses=("bevilja",), proposal=("bevilja",), deliberation=deliberation
+        )
+        facts = minutes(board(), paragraphs=[voted_paragraph])
+        return compute_progress_mark(facts, voted_paragraph)
 
-    assert mark(ALL_YES) == ProgressMark("done", "klar, med omröstning")
-    assert mark(BallotFacts(1)) == ProgressMark("missing", "yrkande eller omröstning")
+    assert get_mark(ALL_YES) == ProgressMark("done", "klar, med omröstning")
+    assert get_mark(BallotFacts(1)) == ProgressMark("missing", "yrkande eller omröstning")
 
 
 def test_everything_that_happened_reads_in_the_order_of_the_minutes():
@@ -146,7 +153,7 @@ def test_everything_that_happened_reads_in_the_order_of_the_minutes():
             paragraph(
                 1,
                 deliberation=Deliberation(
-                    motions=(motion(), motion(2, withdrawn=True)),
+                    motions=(build_motion(), build_motion(2, withdrawn=True)),
                     propositions=(first,),
                     ballots=(ALL_YES,),
                     not_taking_part=(),

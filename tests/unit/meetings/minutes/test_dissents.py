@@ -36,25 +36,25 @@ from tests.unit.meetings.minutes.people import (
     person,
 )
 
-AT = time(10, 15)
+NOTIFIED_AT = time(10, 15)
 
 
-def at(*others, **values):
+def build_minutes(*others, **values):
     people = board(*(other for other in others))
     return minutes(people, paragraphs=[paragraph(1, deliberation=Deliberation(**values))])
 
 
 def test_rule_k2_only_one_who_took_part_in_the_decision_may_dissent():
-    facts = at(
+    facts = build_minutes(
         person(KARIN, change(ChangeKind.RECUSED, 1, 1)),
         person(GORAN, present=False),
         person(ROLF),
         person(MAX),
         not_taking_part=(ANNELI,),
     )
-    may = {each.id for each in list_possible_dissenters(facts, 1)}
-    assert CHAIR in may
-    assert not {KARIN, GORAN, ANNELI, ROLF, MAX} & may
+    allowed_ids = {attendee.id for attendee in list_possible_dissenters(facts, 1)}
+    assert CHAIR in allowed_ids
+    assert not {KARIN, GORAN, ANNELI, ROLF, MAX} & allowed_ids
 
 
 def test_rule_k2_a_dissent_is_notified_while_the_meeting_goes_on():
@@ -68,31 +68,39 @@ def test_rule_k2_a_dissent_is_notified_while_the_meeting_goes_on():
 
 
 def test_rule_k2_a_dissent_past_midnight_is_in_time():
-    night = replace(at(), opened_at=time(18), closed_at=time(1, 30), closed_on=date(2016, 11, 19))
+    night = replace(
+        build_minutes(), opened_at=time(18), closed_at=time(1, 30), closed_on=date(2016, 11, 19)
+    )
     assert is_dissent_in_time(night, time(0, 20))
     assert not is_dissent_in_time(night, time(1, 31))
     assert not is_dissent_in_time(night, time(17))
 
 
-def test_rule_k2_dissents_read_with_what_they_are_for():
+def test_rule_k2_dissent_text_names_the_motion_it_supports():
     motions = (
         MotionFacts(1, MotionKind.REJECTION, (KARIN,)),
         MotionFacts(2, MotionKind.TABLING, (KARIN, GORAN)),
         MotionFacts(3, MotionKind.REJECTION, (KARIN,), withdrawn=True),
     )
 
-    def told(*dissents):
-        return dissent_sentences(at(motions=motions, dissents=dissents), 1)
+    def describe(*dissents):
+        return dissent_sentences(build_minutes(motions=motions, dissents=dissents), 1)
 
-    assert told(DissentFacts(1, KARIN, AT)) == ["Karin Wallmark reserverar sig mot beslutet."]
-    assert told(DissentFacts(1, KARIN, AT, 1)) == [
+    assert describe(DissentFacts(1, KARIN, NOTIFIED_AT)) == [
+        "Karin Wallmark reserverar sig mot beslutet."
+    ]
+    assert describe(DissentFacts(1, KARIN, NOTIFIED_AT, 1)) == [
         "Karin Wallmark reserverar sig mot beslutet till förmån för sitt eget yrkande."
     ]
-    assert told(DissentFacts(1, GORAN, AT, 1)) == [
+    assert describe(DissentFacts(1, GORAN, NOTIFIED_AT, 1)) == [
         "Göran Lidgren reserverar sig mot beslutet till förmån för Karin Wallmarks yrkande."
     ]
-    assert told(DissentFacts(1, KARIN, AT, 3)) == ["Karin Wallmark reserverar sig mot beslutet."]
-    assert told(DissentFacts(1, KARIN, AT, 2), DissentFacts(2, GORAN, AT, 2)) == [
+    assert describe(DissentFacts(1, KARIN, NOTIFIED_AT, 3)) == [
+        "Karin Wallmark reserverar sig mot beslutet."
+    ]
+    assert describe(
+        DissentFacts(1, KARIN, NOTIFIED_AT, 2), DissentFacts(2, GORAN, NOTIFIED_AT, 2)
+    ) == [
         (
             "Karin Wallmark och Göran Lidgren reserverar sig mot beslutet till förmån för sitt "
             "gemensamma yrkande."
@@ -102,11 +110,13 @@ def test_rule_k2_dissents_read_with_what_they_are_for():
 
 def test_a_motivation_follows_its_own_dissent_line_by_line():
     dissents = (
-        DissentFacts(1, KARIN, AT),
-        DissentFacts(2, GORAN, AT, motivation="Beloppet är för högt.\n\nDet räcker med hälften.\n"),
-        DissentFacts(3, ANNELI, AT),
+        DissentFacts(1, KARIN, NOTIFIED_AT),
+        DissentFacts(
+            2, GORAN, NOTIFIED_AT, motivation="Beloppet är för högt.\n\nDet räcker med hälften.\n"
+        ),
+        DissentFacts(3, ANNELI, NOTIFIED_AT),
     )
-    assert dissent_sentences(at(dissents=dissents), 1) == [
+    assert dissent_sentences(build_minutes(dissents=dissents), 1) == [
         "Karin Wallmark och Anneli Nyhlén reserverar sig mot beslutet.",
         "Göran Lidgren reserverar sig mot beslutet.",
         "Motivering till reservationen: Beloppet är för högt.",
@@ -114,9 +124,9 @@ def test_a_motivation_follows_its_own_dissent_line_by_line():
     ]
 
 
-def test_rule_k1_dissents_non_participation_and_abstention_are_told_apart():
-    facts = at(
-        dissents=(DissentFacts(1, KARIN, AT),),
+def test_rule_k1_dissent_non_participation_and_abstention_are_worded_differently():
+    facts = build_minutes(
+        dissents=(DissentFacts(1, KARIN, NOTIFIED_AT),),
         not_taking_part=(GORAN,),
         ballots=(BallotFacts(1, votes=((ANNELI, Choice.ABSTAINS), (CHAIR, Choice.YES))),),
     )
@@ -128,15 +138,17 @@ def test_rule_k1_dissents_non_participation_and_abstention_are_told_apart():
 
 
 def test_rule_k1_the_heading_calls_an_abstention_no_dissent():
-    dissents = (DissentFacts(1, KARIN, AT),)
-    assert reservation_heading(at(), 1) == ""
-    assert reservation_heading(at(dissents=dissents), 1) == "Reservationer"
-    assert reservation_heading(at(not_taking_part=(GORAN,)), 1) == "Deltagande i beslutet"
-    both = at(dissents=dissents, not_taking_part=(GORAN,))
+    dissents = (DissentFacts(1, KARIN, NOTIFIED_AT),)
+    assert reservation_heading(build_minutes(), 1) == ""
+    assert reservation_heading(build_minutes(dissents=dissents), 1) == "Reservationer"
+    assert (
+        reservation_heading(build_minutes(not_taking_part=(GORAN,)), 1) == "Deltagande i beslutet"
+    )
+    both = build_minutes(dissents=dissents, not_taking_part=(GORAN,))
     assert reservation_heading(both, 1) == "Reservationer och deltagande i beslutet"
 
 
-def test_statements_and_notes_read_with_who_leaves_them():
+def test_statements_and_notes_name_their_author():
     particular, note = StatementKind
     statements = (
         StatementFacts(1, particular, "Bilaga 7.", KARIN),
@@ -146,7 +158,7 @@ def test_statements_and_notes_read_with_who_leaves_them():
         StatementFacts(5, note, "Frågan kommer åter i höst."),
         StatementFacts(6, note, " "),
     )
-    facts = at(person(HELENA, takes_minutes=True), statements=statements)
+    facts = build_minutes(person(HELENA, takes_minutes=True), statements=statements)
     assert statement_sentences(facts, 1) == [
         "Karin Wallmark lämnar ett särskilt yttrande, bilaga 7.",
         "Karin Wallmark lämnar ett särskilt yttrande: Jag delar beslutet.",
@@ -160,7 +172,10 @@ def test_statements_and_notes_read_with_who_leaves_them():
 
 def test_rule_k2_over_several_days_a_time_alone_is_never_late():
     days = replace(
-        at(), closed_at=time(12), ends_on=date(2016, 11, 19), closed_on=date(2016, 11, 19)
+        build_minutes(),
+        closed_at=time(12),
+        ends_on=date(2016, 11, 19),
+        closed_on=date(2016, 11, 19),
     )
     assert is_dissent_in_time(days, time(8))
     assert is_dissent_in_time(days, time(16))

@@ -37,10 +37,10 @@ HEAD = SimpleNamespace(
 )
 
 
-def facts(*others, **values):
+def build_facts(*others, **values):
     people = [person(HELENA, takes_minutes=True), person(KARIN, attests=True), *others]
-    made = minutes(board(*people), paragraphs=[paragraph(1, clauses=("bevilja",))])
-    return replace(made, closed_at=time(14), **values)
+    base_facts = minutes(board(*people), paragraphs=[paragraph(1, clauses=("bevilja",))])
+    return replace(base_facts, closed_at=time(14), **values)
 
 
 @pytest.mark.parametrize(
@@ -52,7 +52,7 @@ def facts(*others, **values):
     ],
 )
 def test_the_heading_names_the_body_in_swedish(name, words):
-    context = build_minutes_context(facts(body_name=name), HEAD)
+    context = build_minutes_context(build_facts(body_name=name), HEAD)
 
     assert context["rubrik"].startswith(words)
 
@@ -74,14 +74,14 @@ def test_the_heading_names_the_body_in_swedish(name, words):
     ],
 )
 def test_rule_k7_the_front_page_tells_when_the_minutes_are_attested(values, words):
-    context = build_minutes_context(facts(**values), HEAD)
+    context = build_minutes_context(build_facts(**values), HEAD)
 
     assert context["justeringens_plats_och_tid"] == words
     assert context["justeras_senast"] == "2016-12-02"
 
 
 def test_a_chair_who_took_the_minutes_has_one_line_for_both():
-    both = facts(person(CHAIR, takes_minutes=True), person(HELENA))
+    both = build_facts(person(CHAIR, takes_minutes=True), person(HELENA))
 
     assert [row["roll"] for row in build_minutes_context(both, HEAD)["underskrifter"]] == [
         "ordförande och sekreterare",
@@ -90,7 +90,7 @@ def test_a_chair_who_took_the_minutes_has_one_line_for_both():
 
 
 def test_minutes_without_an_attester_leave_a_gap_and_name_their_paragraphs():
-    nobody = facts(person(KARIN))
+    nobody = build_facts(person(KARIN))
 
     context = build_minutes_context(nobody, HEAD)
 
@@ -100,9 +100,9 @@ def test_minutes_without_an_attester_leave_a_gap_and_name_their_paragraphs():
 def test_the_properties_name_the_case_and_the_moment():
     moment = datetime(2016, 11, 21, 13, tzinfo=UTC)
 
-    found = PROTOKOLL.properties(build_minutes_context(facts(), HEAD), moment)
+    properties = PROTOKOLL.properties(build_minutes_context(build_facts(), HEAD), moment)
 
-    assert (found.title, found.identifier, found.created) == (
+    assert (properties.title, properties.identifier, properties.created) == (
         "Protokoll 2016-11-18",
         "2016/0001",
         moment,
@@ -111,27 +111,29 @@ def test_the_properties_name_the_case_and_the_moment():
 
 def test_rule_f13_the_quorum_of_each_paragraph_is_recorded_in_the_frozen_data():
     away = [person(who, present=False) for who in (GORAN, ANNELI)]
-    context = build_minutes_context(facts(*away), HEAD)
+    context = build_minutes_context(build_facts(*away), HEAD)
 
-    assert [one["beslutsforhet"] for one in context["deltagande"]["paragrafer"]] == [
+    assert [row["beslutsforhet"] for row in context["deltagande"]["paragrafer"]] == [
         "3 av 5, beslutsför"
     ]
 
 
 def test_rule_att_the_signatures_say_who_led_and_who_wrote_which_paragraphs():
-    made = facts(person(GORAN, change(ChangeKind.CHAIRING, 1, 1), change(ChangeKind.WRITING, 1, 1)))
-    context = build_minutes_context(made, HEAD)
+    minutes_facts = build_facts(
+        person(GORAN, change(ChangeKind.CHAIRING, 1, 1), change(ChangeKind.WRITING, 1, 1))
+    )
+    context = build_minutes_context(minutes_facts, HEAD)
 
-    assert [one["text"] for one in context["underskrifter"]] == [
+    assert [signature["text"] for signature in context["underskrifter"]] == [
         "Göran Lidgren, ordförande och sekreterare",
         "Karin Wallmark, justerare",
     ]
 
 
-def extract(people):
+def build_extract(people):
     """Return an extract of two of three §§."""
-    held = minutes(people, paragraphs=[paragraph(place) for place in (1, 2, 3)])
-    frozen = build_minutes_context(held, HEAD)
+    minutes_facts = minutes(people, paragraphs=[paragraph(place) for place in (1, 2, 3)])
+    frozen = build_minutes_context(minutes_facts, HEAD)
     return build_extract_context(
         frozen,
         numbers=[57, 58],
@@ -144,13 +146,13 @@ def extract(people):
     )
 
 
-def test_an_extract_has_one_row_for_whoever_was_out_for_one_question():
-    out = change(ChangeKind.RECUSED, 2, 2, ruling=Ruling.UNDISPUTED, question="lokalen")
-    people = board(person(CHAIR, out), person(KARIN, attests=True))
+def test_extract_has_one_row_for_a_member_recused_from_one_question():
+    recusal = change(ChangeKind.RECUSED, 2, 2, ruling=Ruling.UNDISPUTED, question="lokalen")
+    people = board(person(CHAIR, recusal), person(KARIN, attests=True))
 
-    taken = extract(people)
+    extract_data = build_extract(people)
 
-    rows = [(one["namn"], one["roll"], one["paragrafer"]) for one in taken["beslutande"]]
+    rows = [(row["namn"], row["roll"], row["paragrafer"]) for row in extract_data["beslutande"]]
     assert rows[:2] == [
         ("Ingrid Sandahl", "ordförande", "§ 57, del av § 58"),
         ("Östen Forsmark", "vice ordförande, ordförande del av § 58", ""),
@@ -158,20 +160,24 @@ def test_an_extract_has_one_row_for_whoever_was_out_for_one_question():
     assert len(rows) == len(people)
 
 
-def test_a_substitute_who_served_in_a_part_stands_in_one_list_of_an_extract():
+def test_substitute_serving_in_one_question_is_listed_once_in_an_extract():
     serves = change(ChangeKind.SERVING, 2, 2, replaces_id=KARIN, question="lokalen")
-    out = change(ChangeKind.ABSENT, 2, 2, question="lokalen")
+    absence = change(ChangeKind.ABSENT, 2, 2, question="lokalen")
 
-    taken = extract(board(person(KARIN, out), person(ULLA, serves), person(CHAIR, attests=True)))
+    extract_data = build_extract(
+        board(person(KARIN, absence), person(ULLA, serves), person(CHAIR, attests=True))
+    )
 
-    ulla = [one["paragrafer"] for one in taken["beslutande"] if one["namn"] == "Ulla Marklén"]
-    assert (ulla, taken["ej_tjanstgorande"]) == (["del av § 58"], [])
+    ulla = [
+        row["paragrafer"] for row in extract_data["beslutande"] if row["namn"] == "Ulla Marklén"
+    ]
+    assert (ulla, extract_data["ej_tjanstgorande"]) == (["del av § 58"], [])
 
 
-def test_whoever_leaves_after_a_paragraph_is_told_of_after_its_text():
-    left = person(KARIN, change(ChangeKind.LEFT, 1, clock=time(14)))
+def test_departure_after_a_paragraph_is_noted_after_its_text():
+    leaver = person(KARIN, change(ChangeKind.LEFT, 1, clock=time(14)))
 
-    (row,) = build_minutes_context(facts(left), HEAD)["paragrafer"]
+    (row,) = build_minutes_context(build_facts(leaver), HEAD)["paragrafer"]
 
     assert row["narvaro"] == []
     assert row["anteckningar"] == ["Karin Wallmark lämnar sammanträdet kl. 14.00, efter § 57."]
@@ -189,6 +195,6 @@ def test_whoever_leaves_after_a_paragraph_is_told_of_after_its_text():
 def test_only_the_proposed_clauses_that_the_decision_does_not_repeat_are_printed(decided, printed):
     paragraphs = (paragraph(1, proposal=("bevilja", "följa upp"), clauses=decided),)
 
-    [row] = build_minutes_context(facts(paragraphs=paragraphs), HEAD)["paragrafer"]
+    [row] = build_minutes_context(build_facts(paragraphs=paragraphs), HEAD)["paragrafer"]
 
     assert (row["forslag"], row["beslut"]) == (printed, list(decided))

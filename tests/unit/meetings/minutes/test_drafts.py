@@ -27,10 +27,10 @@ from tests.unit.meetings.minutes.matters import BUDGET, PLAN, POINTS, REFUSAL, S
 
 DRAFT = draft_from_proposal(POINTS)
 TABLED = Ending(Outcome.TABLED, until=date(2017, 6, 4))
-BACK = Ending(Outcome.REFERRED_BACK, "för ny beredning")
+REFERRED_BACK = Ending(Outcome.REFERRED_BACK, "för ny beredning")
 
 
-def type_in(draft, *typed):
+def edit_clauses(draft, *typed):
     return draft.with_typed(typed, shown_keys=list(draft.parts), additional=False)
 
 
@@ -43,20 +43,20 @@ def test_a_ruling_is_one_part_however_many_clauses_it_has():
 
 
 def test_keys_follow_their_clauses_when_these_are_reworded_and_moved():
-    draft = type_in(DRAFT, (3, STAFF), (None, "tacka"), (1, "godkänna den nya planen"))
+    draft = edit_clauses(DRAFT, (3, STAFF), (None, "tacka"), (1, "godkänna den nya planen"))
 
     assert list(draft.parts.items()) == [(3, STAFF), (4, "tacka"), (1, "godkänna den nya planen")]
 
 
 def test_a_clause_without_a_key_keeps_its_own_only_if_it_is_unchanged():
-    draft = type_in(DRAFT, (None, BUDGET), (None, "godkänna den nya planen"))
+    draft = edit_clauses(DRAFT, (None, BUDGET), (None, "godkänna den nya planen"))
 
     assert draft.parts == {2: BUDGET, 4: "godkänna den nya planen"}
 
 
 def test_a_key_is_never_used_again_or_twice():
-    assert list(type_in(DRAFT.without_clause(3), (1, PLAN), (3, "tacka")).parts) == [1, 4]
-    assert list(type_in(DRAFT, (1, PLAN), (1, "tacka")).parts) == [1, 4]
+    assert list(edit_clauses(DRAFT.without_clause(3), (1, PLAN), (3, "tacka")).parts) == [1, 4]
+    assert list(edit_clauses(DRAFT, (1, PLAN), (1, "tacka")).parts) == [1, 4]
 
 
 def test_clauses_that_the_editor_did_not_show_keep_their_places():
@@ -71,8 +71,8 @@ def test_clauses_that_the_editor_did_not_show_keep_their_places():
 def test_a_standard_clause_becomes_free_text_when_it_is_reworded():
     draft = draft_from_proposal([NOTED_CLAUSE])
 
-    assert type_in(draft, (1, NOTED_CLAUSE)).clauses[0].source is ClauseSource.NOTED
-    assert type_in(draft, (1, "anteckna och bevilja")).clauses[0].source is ClauseSource.FREE
+    assert edit_clauses(draft, (1, NOTED_CLAUSE)).clauses[0].source is ClauseSource.NOTED
+    assert edit_clauses(draft, (1, "anteckna och bevilja")).clauses[0].source is ClauseSource.FREE
 
 
 @pytest.mark.parametrize(("keys", "stored"), [([], ()), ([3, 1, 2], ()), ([3, 1], (1, 3))])
@@ -81,10 +81,10 @@ def test_no_part_or_every_part_is_the_whole_matter(keys, stored):
 
 
 def test_a_part_is_postponed_in_one_way_only():
-    draft = DRAFT.with_postponement(TABLED, [2, 3]).with_postponement(BACK, [3])
+    draft = DRAFT.with_postponement(TABLED, [2, 3]).with_postponement(REFERRED_BACK, [3])
 
-    assert draft.postponements == (Postponement(BACK, (3,)), Postponement(TABLED, (2,)))
-    assert draft.with_postponement(BACK).postponements == (Postponement(BACK),)
+    assert draft.postponements == (Postponement(REFERRED_BACK, (3,)), Postponement(TABLED, (2,)))
+    assert draft.with_postponement(REFERRED_BACK).postponements == (Postponement(REFERRED_BACK),)
     assert draft.with_outcome(Outcome.NONE) == DRAFT
 
 

@@ -36,7 +36,7 @@ from tests.unit.meetings.minutes.people import (
     person,
 )
 
-WHOLE = {
+COMPLETE_FIELDS = {
     "closed_at": time(14),
     "attestation_place": "Kansliet",
     "attestation_on": date(2016, 11, 28),
@@ -46,72 +46,78 @@ WHOLE = {
 TABLING = "bordlägga ärendet till nästa sammanträde"
 
 
-def facts(*others, paragraphs=None, **values):
+def build_facts(*others, paragraphs=None, **values):
     """Build complete minutes, with the test's overrides."""
     people = {other.id: other for other in others}
     people.setdefault(HELENA, person(HELENA, takes_minutes=True))
     people.setdefault(KARIN, person(KARIN, attests=True))
-    found = paragraphs or [paragraph(place, clauses=("bevilja medel",)) for place in (1, 2, 3)]
-    return replace(minutes(board(*people.values()), paragraphs=found), **{**WHOLE, **values})
+    rows = paragraphs or [paragraph(place, clauses=("bevilja medel",)) for place in (1, 2, 3)]
+    return replace(
+        minutes(board(*people.values()), paragraphs=rows), **{**COMPLETE_FIELDS, **values}
+    )
 
 
-def codes(problems):
+def list_codes(problems):
     return [problem.code.removeprefix("freeze.") for problem in problems]
 
 
 def test_minutes_that_lack_nothing_have_no_problems():
-    assert freezing_problems(facts()) == []
+    assert freezing_problems(build_facts()) == []
 
 
 @pytest.mark.parametrize("kind", [ItemKind.DECISION, ItemKind.ELECTION])
 def test_rule_k6_a_decision_or_an_election_without_clauses_stops_the_freezing(kind):
-    found = filter_blocking(
-        freezing_problems(facts(paragraphs=[paragraph(1), paragraph(2, kind=kind)]))
+    problems = filter_blocking(
+        freezing_problems(build_facts(paragraphs=[paragraph(1), paragraph(2, kind=kind)]))
     )
 
-    assert codes(found) == ["no_decision", "no_decision"]
-    assert found[1].position == 2
-    assert found[1].place is FixLocation.PARAGRAPH
-    assert found[1].sentence == "§ 58: beslutet saknas. Skriv minst en att-sats."
+    assert list_codes(problems) == ["no_decision", "no_decision"]
+    assert problems[1].position == 2
+    assert problems[1].place is FixLocation.PARAGRAPH
+    assert problems[1].sentence == "§ 58: beslutet saknas. Skriv minst en att-sats."
 
 
 @pytest.mark.parametrize("kind", [ItemKind.INFORMATION, ItemKind.NOTIFICATION])
 def test_rule_k6_information_needs_no_decision(kind):
-    told = paragraph(1, kind=kind, background="Läget i insatserna.")
+    information = paragraph(1, kind=kind, background="Läget i insatserna.")
 
-    assert freezing_problems(facts(paragraphs=[told])) == []
+    assert freezing_problems(build_facts(paragraphs=[information])) == []
 
 
-def test_information_without_a_word_is_pointed_out():
+def test_information_item_without_text_gives_a_warning():
     empty = [paragraph(at, kind=ItemKind.INFORMATION) for at in (1, 3)]
     opening = paragraph(2, kind=ItemKind.INFORMATION, standing=StandingPart.OPENING)
 
-    (found,) = freezing_problems(facts(paragraphs=[empty[0], opening, empty[1]]))
+    (problem,) = freezing_problems(build_facts(paragraphs=[empty[0], opening, empty[1]]))
 
-    assert (found.weight, found.place) == (Severity.WARNING, FixLocation.PARAGRAPH)
-    assert found.sentence.startswith("§§ 57, 59: bara rubriken kommer med.")
+    assert (problem.weight, problem.place) == (Severity.WARNING, FixLocation.PARAGRAPH)
+    assert problem.sentence.startswith("§§ 57, 59: bara rubriken kommer med.")
 
 
 def test_rule_k6_an_empty_clause_stops_the_freezing():
-    found = freezing_problems(facts(paragraphs=[paragraph(1, clauses=("bevilja", "  "))]))
+    problems = freezing_problems(build_facts(paragraphs=[paragraph(1, clauses=("bevilja", "  "))]))
 
-    assert codes(found) == ["empty_clause"]
+    assert list_codes(problems) == ["empty_clause"]
 
 
 def test_rule_k6_minutes_have_chair_secretary_and_attester():
-    nobody = facts(
+    nobody = build_facts(
         person(CHAIR, present=False, chairs=False),
         person(VICE, present=False),
         person(HELENA),
         person(KARIN),
     )
 
-    assert codes(freezing_problems(nobody))[:3] == ["no_chair", "no_secretary", "no_attester"]
+    assert list_codes(freezing_problems(nobody))[:3] == ["no_chair", "no_secretary", "no_attester"]
 
 
 def test_rule_k6_the_closing_time_and_at_least_one_paragraph_are_demanded():
-    assert codes(filter_blocking(freezing_problems(facts(closed_at=None)))) == ["not_closed"]
-    assert codes(filter_blocking(freezing_problems(replace(minutes(board(), 0), **WHOLE)))) == [
+    assert list_codes(filter_blocking(freezing_problems(build_facts(closed_at=None)))) == [
+        "not_closed"
+    ]
+    assert list_codes(
+        filter_blocking(freezing_problems(replace(minutes(board(), 0), **COMPLETE_FIELDS)))
+    ) == [
         "no_chair",
         "no_secretary",
         "no_attester",
@@ -120,48 +126,50 @@ def test_rule_k6_the_closing_time_and_at_least_one_paragraph_are_demanded():
 
 
 def test_rule_num_earlier_minutes_that_are_not_frozen_are_pointed_out():
-    (found,) = check_earlier_meetings([Unfinished(date(2016, 9, 8), held=True)])
+    (problem,) = check_earlier_meetings([Unfinished(date(2016, 9, 8), held=True)])
 
-    assert (found.weight, found.held_on) == (Severity.WARNING, date(2016, 9, 8))
-    assert found.sentence == (
+    assert (problem.weight, problem.held_on) == (Severity.WARNING, date(2016, 9, 8))
+    assert problem.sentence == (
         "Protokollet från den 8 september 2016 är inte låst. Lås det först, annars får det "
         "sammanträdet högre paragrafnummer än det här."
     )
 
 
 def test_an_earlier_meeting_that_was_never_held_is_to_be_cancelled_or_held():
-    (found,) = check_earlier_meetings([Unfinished(date(2017, 1, 29), held=False)])
+    (problem,) = check_earlier_meetings([Unfinished(date(2017, 1, 29), held=False)])
 
-    assert (found.weight, found.place) == (Severity.WARNING, FixLocation.MEETING)
-    assert found.sentence.startswith("Sammanträdet den 29 januari 2017 har inte hållits. Ställ in")
+    assert (problem.weight, problem.place) == (Severity.WARNING, FixLocation.MEETING)
+    assert problem.sentence.startswith(
+        "Sammanträdet den 29 januari 2017 har inte hållits. Ställ in"
+    )
 
 
 def test_rule_k6_place_and_time_of_attestation_are_only_pointed_out():
-    found = freezing_problems(facts(attestation_place="", attestation_time=None))
+    problems = freezing_problems(build_facts(attestation_place="", attestation_time=None))
 
-    assert codes(found) == ["no_attestation_place", "no_attestation_time"]
-    assert {problem.weight for problem in found} == {Severity.WARNING}
-    assert filter_blocking(found) == []
+    assert list_codes(problems) == ["no_attestation_place", "no_attestation_time"]
+    assert {problem.weight for problem in problems} == {Severity.WARNING}
+    assert filter_blocking(problems) == []
 
 
 def test_rule_k6_an_item_of_the_agenda_without_a_paragraph_is_pointed_out():
-    found = freezing_problems(facts(), [(7, "Sammanträdesplan")])
+    problems = freezing_problems(build_facts(), [(7, "Sammanträdesplan")])
 
-    assert codes(found) == ["item_left_out"]
-    assert (found[0].place, found[0].weight, found[0].position) == (
+    assert list_codes(problems) == ["item_left_out"]
+    assert (problems[0].place, problems[0].weight, problems[0].position) == (
         FixLocation.NEW_PARAGRAPH,
         Severity.WARNING,
         7,
     )
-    assert "Sammanträdesplan" in found[0].sentence
+    assert "Sammanträdesplan" in problems[0].sentence
 
 
 def test_rule_k6_decisions_that_nobody_has_touched_are_pointed_out_together():
     rows = [paragraph(place, clauses=("bevilja",), from_proposal=place != 2) for place in (1, 2, 3)]
-    found = freezing_problems(facts(paragraphs=rows))
+    problems = freezing_problems(build_facts(paragraphs=rows))
 
-    assert codes(found) == ["untouched"]
-    assert found[0].sentence.startswith("§§ 57, 59: beslutet är oförändrat från förslaget")
+    assert list_codes(problems) == ["untouched"]
+    assert problems[0].sentence.startswith("§§ 57, 59: beslutet är oförändrat från förslaget")
 
 
 def test_rule_f13_without_quorum_a_decision_stops_the_freezing_and_tabling_does_not():
@@ -171,14 +179,16 @@ def test_rule_f13_without_quorum_a_decision_stops_the_freezing_and_tabling_does_
         paragraph(2, clauses=("bevilja medel",)),
         paragraph(3, clauses=(TABLING,), outcome=Outcome.TABLED),
     ]
-    found = freezing_problems(
-        facts(person(VICE, *away), person(GORAN, *away), person(ANNELI, *away), paragraphs=rows)
+    problems = freezing_problems(
+        build_facts(
+            person(VICE, *away), person(GORAN, *away), person(ANNELI, *away), paragraphs=rows
+        )
     )
 
-    assert codes(found) == ["no_quorum"]
-    assert filter_blocking(found) == found
-    assert found[0].position == 2
-    assert "2 av 5, inte beslutsför" in found[0].sentence
+    assert list_codes(problems) == ["no_quorum"]
+    assert filter_blocking(problems) == problems
+    assert problems[0].position == 2
+    assert "2 av 5, inte beslutsför" in problems[0].sentence
 
 
 @pytest.mark.parametrize(
@@ -194,36 +204,36 @@ def test_rule_f13_without_quorum_a_decision_stops_the_freezing_and_tabling_does_
 def test_rule_f13_tabling_and_taking_note_are_no_decisions(clause, outcome, expected):
     row = paragraph(1, clauses=(clause,), outcome=outcome)
 
-    assert needs_quorum(facts(paragraphs=[row]), row) is expected
+    assert needs_quorum(build_facts(paragraphs=[row]), row) is expected
 
 
 def test_rule_att_the_secretary_does_not_attest_and_an_attester_was_there():
-    both = facts(person(HELENA, takes_minutes=True, attests=True))
-    absent = facts(person(KARIN, attests=True, present=False))
+    both = build_facts(person(HELENA, takes_minutes=True, attests=True))
+    absent = build_facts(person(KARIN, attests=True, present=False))
 
-    assert codes(freezing_problems(both)) == ["two_roles"]
-    assert codes(freezing_problems(absent)) == ["attester_absent"]
+    assert list_codes(freezing_problems(both)) == ["two_roles"]
+    assert list_codes(freezing_problems(absent)) == ["attester_absent"]
 
 
 def test_rule_att_an_attester_who_left_is_pointed_out_until_somebody_else_attests_too():
-    left = person(KARIN, change(ChangeKind.LEFT, 1), attests=True)
+    leaver = person(KARIN, change(ChangeKind.LEFT, 1), attests=True)
 
-    (found,) = freezing_problems(facts(left))
+    (problem,) = freezing_problems(build_facts(leaver))
 
-    assert (found.code, found.weight) == ("freeze.attester_gone", Severity.WARNING)
-    assert found.sentence == (
+    assert (problem.code, problem.weight) == ("freeze.attester_gone", Severity.WARNING)
+    assert problem.sentence == (
         "§§ 58–59: den som ska justera var inte med. Utse också någon som var det."
     )
-    assert freezing_problems(facts(left, person(GORAN, attests=True))) == []
+    assert freezing_problems(build_facts(leaver, person(GORAN, attests=True))) == []
 
 
 def test_rule_att_a_recused_attester_leaves_the_paragraph_to_somebody_else():
     recused = person(KARIN, change(ChangeKind.RECUSED, 2, 2), attests=True)
 
-    alone = freezing_problems(facts(recused))
-    helped = freezing_problems(facts(recused, person(GORAN, attests=True)))
+    alone = freezing_problems(build_facts(recused))
+    helped = freezing_problems(build_facts(recused, person(GORAN, attests=True)))
 
-    assert codes(alone) == ["nobody_to_attest"]
+    assert list_codes(alone) == ["nobody_to_attest"]
     assert alone[0].position == 2
     assert helped == []
 
@@ -232,24 +242,24 @@ def test_rule_att_an_attester_who_led_a_paragraph_does_not_attest_it_alone():
     chair = person(CHAIR, change(ChangeKind.RECUSED, 2, 2))
     vice = person(VICE, attests=True)
 
-    found = freezing_problems(facts(chair, vice, person(KARIN)))
+    problems = freezing_problems(build_facts(chair, vice, person(KARIN)))
 
-    assert codes(found) == ["nobody_to_attest"]
-    assert freezing_problems(facts(chair, vice)) == []
+    assert list_codes(problems) == ["nobody_to_attest"]
+    assert freezing_problems(build_facts(chair, vice)) == []
 
 
 def test_rule_att_a_paragraph_that_nobody_led_is_found():
-    found = freezing_problems(
-        facts(person(CHAIR, change(ChangeKind.ABSENT, 2, 2)), person(VICE, present=False))
+    problems = freezing_problems(
+        build_facts(person(CHAIR, change(ChangeKind.ABSENT, 2, 2)), person(VICE, present=False))
     )
 
-    assert "nobody_led" in codes(found)
+    assert "nobody_led" in list_codes(problems)
 
 
 def test_rule_att_chair_secretary_and_attesters_sign_once_each_in_this_order():
-    found = list_signers(facts(person(ROLF, attests=True)))
+    all_signers = list_signers(build_facts(person(ROLF, attests=True)))
 
-    assert [(one.name, one.role) for one in found] == [
+    assert [(signer.name, signer.role) for signer in all_signers] == [
         ("Ingrid Sandahl", SignerRole.CHAIR),
         ("Helena Rosvall", SignerRole.SECRETARY),
         ("Karin Wallmark", SignerRole.ATTESTER),
@@ -258,8 +268,11 @@ def test_rule_att_chair_secretary_and_attesters_sign_once_each_in_this_order():
 
 
 def test_rule_att_everybody_who_led_signs_what_they_led():
-    made = facts(person(CHAIR, change(ChangeKind.RECUSED, 2, 2)))
-    spans = {one.name: format_signed_spans(made, one) for one in list_signers(made)}
+    minutes_facts = build_facts(person(CHAIR, change(ChangeKind.RECUSED, 2, 2)))
+    spans = {
+        signer.name: format_signed_spans(minutes_facts, signer)
+        for signer in list_signers(minutes_facts)
+    }
 
     assert spans == {
         "Ingrid Sandahl": "§§ 57, 59",
@@ -270,16 +283,21 @@ def test_rule_att_everybody_who_led_signs_what_they_led():
 
 
 def test_rule_att_a_chair_who_takes_the_minutes_signs_once_and_for_everything():
-    made = facts(person(CHAIR, takes_minutes=True), person(HELENA))
+    minutes_facts = build_facts(person(CHAIR, takes_minutes=True), person(HELENA))
 
-    assert [one.role for one in list_signers(made)] == [SignerRole.CHAIR, SignerRole.ATTESTER]
-    assert format_signed_spans(made, list_signers(made)[0]) == ""
+    assert [signer.role for signer in list_signers(minutes_facts)] == [
+        SignerRole.CHAIR,
+        SignerRole.ATTESTER,
+    ]
+    assert format_signed_spans(minutes_facts, list_signers(minutes_facts)[0]) == ""
 
 
 def test_rule_att_an_attester_who_led_a_paragraph_signs_as_attester():
-    made = facts(person(CHAIR, change(ChangeKind.RECUSED, 2, 2)), person(VICE, attests=True))
+    minutes_facts = build_facts(
+        person(CHAIR, change(ChangeKind.RECUSED, 2, 2)), person(VICE, attests=True)
+    )
 
-    assert (list_signers(made)[2].name, list_signers(made)[2].role) == (
+    assert (list_signers(minutes_facts)[2].name, list_signers(minutes_facts)[2].role) == (
         "Östen Forsmark",
         SignerRole.ATTESTER,
     )
@@ -295,13 +313,13 @@ def test_rule_k7_the_last_day_is_fourteen_days_after_the_meeting_and_the_reminde
 @pytest.mark.parametrize(
     ("day", "soon", "late"), [(27, False, False), (28, True, False), (30, True, False)]
 )
-def test_rule_k7_from_day_ten_it_is_soon(day, soon, late):
+def test_rule_k7_attestation_is_due_soon_from_day_ten(day, soon, late):
     dates = attestation_dates(date(2016, 11, 18))
 
     assert (dates.soon(date(2016, 11, day)), dates.late(date(2016, 11, day))) == (soon, late)
 
 
-def test_rule_k7_after_day_fourteen_it_is_late():
+def test_rule_k7_attestation_is_late_after_day_fourteen():
     dates = attestation_dates(date(2016, 11, 18))
 
     assert not dates.late(date(2016, 12, 2))
@@ -310,7 +328,7 @@ def test_rule_k7_after_day_fourteen_it_is_late():
 
 
 def test_rule_k7_an_attestation_planned_too_late_is_pointed_out():
-    (late,) = freezing_problems(facts(attestation_on=date(2017, 1, 23)))
+    (late,) = freezing_problems(build_facts(attestation_on=date(2017, 1, 23)))
 
     assert (late.code, late.weight) == ("freeze.late_attestation", Severity.WARNING)
     assert "justerat senast den 2016-12-02" in late.sentence
@@ -318,8 +336,13 @@ def test_rule_k7_an_attestation_planned_too_late_is_pointed_out():
 
 def test_rule_imm_another_name_of_somebody_who_took_part_is_a_difference():
     def frozen(name):
-        there = {"beslutande": [0], "ej_tjanstgorande": [], "ovriga": [], "beslutsforhet": ""}
-        took_part = {"personer": [{"namn": name, "text": name}], "paragrafer": [there]}
+        participation = {
+            "beslutande": [0],
+            "ej_tjanstgorande": [],
+            "ovriga": [],
+            "beslutsforhet": "",
+        }
+        took_part = {"personer": [{"namn": name, "text": name}], "paragrafer": [participation]}
         return data.frozen(deltagande=took_part)
 
     assert list_changes_since_frozen(frozen("Bo Ek"), frozen("Bo Ek"), 1) == []

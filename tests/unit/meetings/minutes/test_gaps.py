@@ -15,8 +15,8 @@ def unlisted(*numbers, state=MeetingState.MINUTES_DRAFTING, unlocked=False, body
     return [UnlistedNumber(body, number, HELD, state, unlocked) for number in numbers]
 
 
-def reasons(found):
-    return [(one.first, one.last, one.reason) for one in found]
+def list_reasons(number_gaps):
+    return [(gap.first, gap.last, gap.reason) for gap in number_gaps]
 
 
 def test_rule_num_a_list_without_gaps_has_nothing_to_explain():
@@ -24,10 +24,10 @@ def test_rule_num_a_list_without_gaps_has_nothing_to_explain():
     assert find_number_gaps([], []) == []
 
 
-def test_rule_num_numbers_from_before_and_numbers_that_are_nowhere_are_told_apart():
-    found = find_number_gaps([(1, 58), (1, 60), (1, 61)], [])
+def test_rule_num_pre_klubba_numbers_and_missing_numbers_have_different_reasons():
+    number_gaps = find_number_gaps([(1, 58), (1, 60), (1, 61)], [])
 
-    assert reasons(found) == [
+    assert list_reasons(number_gaps) == [
         (1, 57, "Numren gavs innan protokollen började föras här."),
         (
             59,
@@ -41,9 +41,9 @@ def test_rule_num_numbers_from_before_and_numbers_that_are_nowhere_are_told_apar
 
 
 def test_rule_num_an_unlocked_version_keeps_its_numbers():
-    found = find_number_gaps([(1, 1), (1, 4)], unlisted(2, 3, unlocked=True))
+    number_gaps = find_number_gaps([(1, 1), (1, 4)], unlisted(2, 3, unlocked=True))
 
-    assert found == [
+    assert number_gaps == [
         Gap(
             1,
             2,
@@ -55,22 +55,22 @@ def test_rule_num_an_unlocked_version_keeps_its_numbers():
 
 
 def test_rule_imm_a_paragraph_attested_at_once_took_its_number_early():
-    (found,) = find_number_gaps([(1, 1)], unlisted(2, 3))
+    (gap,) = find_number_gaps([(1, 1)], unlisted(2, 3))
 
-    assert (found.first, found.last) == (2, 3)
-    assert "justeras omedelbart" in found.reason
+    assert (gap.first, gap.last) == (2, 3)
+    assert "justeras omedelbart" in gap.reason
 
 
-def test_rule_o5_what_is_frozen_is_said_to_be_for_those_who_see_only_attested_minutes():
-    (found,) = find_number_gaps([(1, 3)], unlisted(1, 2, state=MeetingState.FROZEN))
+def test_rule_o5_gap_from_frozen_unattested_minutes_is_explained():
+    (gap,) = find_number_gaps([(1, 3)], unlisted(1, 2, state=MeetingState.FROZEN))
 
-    assert found.reason == "Protokollet från den 18 oktober 2026 är låst men inte justerat."
+    assert gap.reason == "Protokollet från den 18 oktober 2026 är låst men inte justerat."
 
 
 def test_rule_num_each_body_has_its_own_series():
-    found = find_number_gaps([(2, 2)], [*unlisted(1, body=1), *unlisted(1, body=2)])
+    number_gaps = find_number_gaps([(2, 2)], [*unlisted(1, body=1), *unlisted(1, body=2)])
 
-    assert [(one.body_id, one.first) for one in found] == [(1, 1), (2, 1)]
+    assert [(gap.body_id, gap.first) for gap in number_gaps] == [(1, 1), (2, 1)]
 
 
 def test_rule_num_a_pattern_may_ask_for_a_number_of_digits():

@@ -39,11 +39,11 @@ from tests.unit.meetings.minutes.people import (
 K = MotionKind
 
 
-def moved(kind, *movers, text="", withdrawn=False, number=1):
+def build_motion(kind, *movers, text="", withdrawn=False, number=1):
     return MotionFacts(number, kind, movers or (KARIN,), text, withdrawn)
 
 
-def at(*motions, **values):
+def build_minutes(*motions, **values):
     return minutes(
         board(), paragraphs=[paragraph(1, deliberation=Deliberation(motions=motions, **values))]
     )
@@ -51,15 +51,15 @@ def at(*motions, **values):
 
 def test_rule_k3_every_kind_of_motion_reads_as_a_secretary_would_write_it():
     motions = [
-        moved(K.APPROVAL),
-        moved(K.REJECTION, KARIN, GORAN),
-        moved(K.AMENDMENT, text="beloppet ändras till 400 000 kr"),
-        moved(K.ADDITION, text="insatsen följs upp efter ett år"),
-        moved(K.REFERRAL_BACK),
-        moved(K.REFERRAL_BACK, text="ärendet återremitteras för att kostnaden ska utredas"),
-        moved(K.TABLING, KARIN, GORAN, CHAIR),
+        build_motion(K.APPROVAL),
+        build_motion(K.REJECTION, KARIN, GORAN),
+        build_motion(K.AMENDMENT, text="beloppet ändras till 400 000 kr"),
+        build_motion(K.ADDITION, text="insatsen följs upp efter ett år"),
+        build_motion(K.REFERRAL_BACK),
+        build_motion(K.REFERRAL_BACK, text="ärendet återremitteras för att kostnaden ska utredas"),
+        build_motion(K.TABLING, KARIN, GORAN, CHAIR),
     ]
-    assert motion_sentences(at(*motions), 1) == [
+    assert motion_sentences(build_minutes(*motions), 1) == [
         "Karin Wallmark yrkar bifall till förslaget.",
         "Karin Wallmark och Göran Lidgren yrkar avslag.",
         "Karin Wallmark yrkar att beloppet ändras till 400 000 kr.",
@@ -103,12 +103,12 @@ def test_a_motion_says_what_it_is_about(kind, values, words):
 
 
 def test_rule_k3_a_withdrawn_motion_is_kept_and_never_printed():
-    gone = moved(K.REJECTION, withdrawn=True)
-    facts = at(moved(K.APPROVAL), gone)
+    gone = build_motion(K.REJECTION, withdrawn=True)
+    facts = build_minutes(build_motion(K.APPROVAL), gone)
     assert motion_sentences(facts, 1) == ["Karin Wallmark yrkar bifall till förslaget."]
     assert facts.at(1).deliberation.motions[1] == gone
     assert withdrawn_sentence(facts, gone) == "Karin Wallmark återtar sitt yrkande om avslag."
-    both = moved(K.AMENDMENT, KARIN, GORAN, text="beloppet sänks", withdrawn=True)
+    both = build_motion(K.AMENDMENT, KARIN, GORAN, text="beloppet sänks", withdrawn=True)
     assert withdrawn_sentence(facts, both) == (
         "Karin Wallmark och Göran Lidgren återtar sitt gemensamma yrkande om ändring: beloppet "
         "sänks."
@@ -116,10 +116,10 @@ def test_rule_k3_a_withdrawn_motion_is_kept_and_never_printed():
 
 
 def test_a_mover_who_is_no_longer_on_the_roster_leaves_a_dash():
-    assert motion_sentences(at(moved(K.REJECTION, 99)), 1) == ["– yrkar avslag."]
+    assert motion_sentences(build_minutes(build_motion(K.REJECTION, 99)), 1) == ["– yrkar avslag."]
 
 
-def test_only_those_who_serve_or_have_a_seat_and_were_there_partly_may_move_k10():
+def test_only_serving_or_partly_present_members_may_move_k10():
     people = board(
         person(GORAN, change(ChangeKind.ARRIVED, 1, partly=True)),
         person(KARIN, change(ChangeKind.RECUSED, 1, 1)),
@@ -128,10 +128,10 @@ def test_only_those_who_serve_or_have_a_seat_and_were_there_partly_may_move_k10(
         person(MAX),
     )
     facts = minutes(people)
-    may = [each.id for each in list_possible_movers(facts.table, 1)]
-    assert GORAN in may
-    assert AKE in may
-    assert not {KARIN, ULLA, MAX} & set(may)
+    allowed_ids = [attendee.id for attendee in list_possible_movers(facts.table, 1)]
+    assert GORAN in allowed_ids
+    assert AKE in allowed_ids
+    assert not {KARIN, ULLA, MAX} & set(allowed_ids)
 
 
 def test_names_and_bodies_in_running_text():

@@ -49,7 +49,7 @@ def test_counter_proposals_meet_each_other_only_about_the_same_part():
 
 
 @pytest.mark.parametrize(
-    ("sides", "asked", "findings"),
+    ("sides", "wording", "findings"),
     [
         (
             (TODAY, TABLING),
@@ -84,16 +84,16 @@ def test_counter_proposals_meet_each_other_only_about_the_same_part():
         ),
     ],
 )
-def test_rule_k3_each_question_has_its_standard_words(sides, asked, findings):
+def test_rule_k3_each_question_has_its_standard_words(sides, wording, findings):
     facts, paragraph = matter(*MOTIONS)
     question = Question(*map(option, sides))
 
     assert question in list_questions(paragraph)
-    assert word_question(facts, paragraph, question) == asked
+    assert word_question(facts, paragraph, question) == wording
     assert [word_option(facts, paragraph, question, s).found for s in question.sides] == findings
 
 
-def test_several_motions_of_one_mover_are_told_apart_by_what_is_moved():
+def test_motions_of_the_same_mover_are_distinguished_by_their_text():
     facts, paragraph = matter(LOWER, motion(4, MotionKind.AMENDMENT, "höja budgeten", keys=(2,)))
 
     assert [word_question(facts, paragraph, q) for q in list_questions(paragraph)[:2]] == [
@@ -132,7 +132,7 @@ def test_rule_k3_of_several_questions_the_first_comes_first():
     ],
     ids=["a question", "a point of order", "stored by release 2"],
 )
-def test_own_words_stand_alone_only_where_they_decide_nothing(proposition, words):
+def test_custom_wording_is_printed_alone_only_when_it_decides_nothing(proposition, words):
     facts, _ = matter(proposition)
 
     assert proposition_sentences(facts, 1) == [f"Ordföranden ställer proposition på {words}."]

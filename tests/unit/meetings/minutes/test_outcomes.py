@@ -23,7 +23,7 @@ from app.meetings.minutes.domain.wall import lacks_decision
 from tests.unit.meetings.minutes.people import board, minutes, paragraph
 
 TABLED = Ending(Outcome.TABLED, until=date(2017, 2, 24))
-BACK = Ending(Outcome.REFERRED_BACK, "till utvecklingsgruppen för ny beredning")
+REFERRED_BACK = Ending(Outcome.REFERRED_BACK, "till utvecklingsgruppen för ny beredning")
 
 
 @pytest.mark.parametrize(
@@ -35,7 +35,7 @@ BACK = Ending(Outcome.REFERRED_BACK, "till utvecklingsgruppen för ny beredning"
             Ending(Outcome.TABLED, until=date(2017, 3, 1), at_meeting=False),
             "bordlägga ärendet till den 1 mars 2017",
         ),
-        (BACK, "återremittera ärendet till utvecklingsgruppen för ny beredning"),
+        (REFERRED_BACK, "återremittera ärendet till utvecklingsgruppen för ny beredning"),
         (
             Ending(Outcome.REFERRED_BACK, "att kostnaderna ska räknas om."),
             "återremittera ärendet för att kostnaderna ska räknas om",
@@ -71,7 +71,7 @@ def test_a_matter_that_is_taken_off_has_no_decision_and_needs_none():
 
 def test_the_page_says_the_outcome_in_a_sentence():
     assert describe_ending(TABLED) == "Ärendet bordläggs till sammanträdet den 24 februari 2017."
-    assert describe_ending(BACK).endswith("till utvecklingsgruppen för ny beredning.")
+    assert describe_ending(REFERRED_BACK).endswith("till utvecklingsgruppen för ny beredning.")
     assert describe_ending(Ending(Outcome.REFERRED_BACK)) == "Ärendet återremitteras."
     assert describe_ending(Ending()) == ""
 
@@ -97,10 +97,10 @@ TABLING = "bordlägga ärendet till nästa sammanträde"
     ],
 )
 def test_an_outcome_that_lacks_something_is_pointed_out(values, codes):
-    found = list(outcome_problems(paragraph(1, **values)))
-    assert [problem.code for problem in found] == [f"freeze.{code}" for code in codes]
-    assert all(problem.weight == "warning" for problem in found)
-    assert all(problem.sentence.startswith("§ 57: ") for problem in found)
+    problems = list(outcome_problems(paragraph(1, **values)))
+    assert [problem.code for problem in problems] == [f"freeze.{code}" for code in codes]
+    assert all(problem.weight == "warning" for problem in problems)
+    assert all(problem.sentence.startswith("§ 57: ") for problem in problems)
 
 
 def test_rule_imm_a_paragraph_attested_at_once_says_so():
@@ -115,6 +115,6 @@ def test_an_adjournment_outside_the_meeting_stops_the_freezing():
         closed_at=time(14),
         breaks=(Break(1, 2, time(11), time(12)), Break(2, 3, time(13, 30), time(14, 30))),
     )
-    found = [p for p in freezing_problems(facts) if p.code == "freeze.break_outside"]
-    assert [problem.position for problem in found] == [3]
-    assert found[0].sentence.startswith("§ 59: ajourneringen kl. 13.30–14.30 ligger utanför")
+    problems = [p for p in freezing_problems(facts) if p.code == "freeze.break_outside"]
+    assert [problem.position for problem in problems] == [3]
+    assert problems[0].sentence.startswith("§ 59: ajourneringen kl. 13.30–14.30 ligger utanför")

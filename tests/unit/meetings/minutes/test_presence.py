@@ -32,39 +32,39 @@ from tests.unit.meetings.minutes.people import (
 K = ChangeKind
 
 
-def whole(attendee: Attendee, places: int = 6) -> list[int]:
+def list_places_fully_present(attendee: Attendee, places: int = 6) -> list[int]:
     """Return the places at which the attendee was present throughout."""
     table = build_presence_table([attendee], places)
     return [n for n, how in enumerate(table.presence[attendee.id], 1) if how is Presence.WHOLE]
 
 
-def test_somebody_without_exceptions_is_there_or_not_for_the_whole_meeting() -> None:
-    assert whole(person(CHAIR)) == [1, 2, 3, 4, 5, 6]
-    assert whole(person(CHAIR, present=False)) == []
+def test_attendee_without_changes_is_present_or_absent_throughout() -> None:
+    assert list_places_fully_present(person(CHAIR)) == [1, 2, 3, 4, 5, 6]
+    assert list_places_fully_present(person(CHAIR, present=False)) == []
 
 
 def test_somebody_who_arrives_before_a_paragraph_is_there_from_it_on() -> None:
-    assert whole(person(VICE, change(K.ARRIVED, 5))) == [5, 6]
-    assert whole(person(VICE, change(K.ARRIVED, 5), present=False)) == [5, 6]
+    assert list_places_fully_present(person(VICE, change(K.ARRIVED, 5))) == [5, 6]
+    assert list_places_fully_present(person(VICE, change(K.ARRIVED, 5), present=False)) == [5, 6]
 
 
 def test_somebody_who_leaves_after_a_paragraph_is_there_up_to_it() -> None:
-    assert whole(person(VICE, change(K.LEFT, 2))) == [1, 2]
+    assert list_places_fully_present(person(VICE, change(K.LEFT, 2))) == [1, 2]
 
 
 def test_somebody_may_leave_and_come_back_several_times() -> None:
     moves = (change(K.ARRIVED, 5), change(K.LEFT, 1), change(K.LEFT, 5), change(K.ARRIVED, 3))
-    assert whole(person(VICE, *moves)) == [1, 3, 4, 5]
+    assert list_places_fully_present(person(VICE, *moves)) == [1, 3, 4, 5]
 
 
 def test_a_guest_is_there_for_one_paragraph_only() -> None:
     guest = person(MAX, change(K.PRESENT, 3, 3), present=False)
-    assert whole(guest) == [3]
+    assert list_places_fully_present(guest) == [3]
 
 
 def test_somebody_is_away_for_a_span_or_to_the_end() -> None:
-    assert whole(person(KARIN, change(K.ABSENT, 2, 3))) == [1, 4, 5, 6]
-    assert whole(person(KARIN, change(K.ABSENT, 4))) == [1, 2, 3]
+    assert list_places_fully_present(person(KARIN, change(K.ABSENT, 2, 3))) == [1, 4, 5, 6]
+    assert list_places_fully_present(person(KARIN, change(K.ABSENT, 4))) == [1, 2, 3]
 
 
 def test_part_of_a_paragraph_is_presence_but_does_not_count_in_the_quorum_k10() -> None:
@@ -84,11 +84,11 @@ def test_part_of_a_paragraph_is_presence_but_does_not_count_in_the_quorum_k10() 
 def test_arriving_or_leaving_in_the_middle_of_a_paragraph_counts_from_the_next_or_to_the_last() -> (
     None
 ):
-    came = person(KARIN, change(K.ARRIVED, 3, partly=True))
-    left = person(KARIN, change(K.LEFT, 3, partly=True))
-    assert whole(came) == [4, 5, 6]
-    assert whole(left) == [1, 2]
-    assert format_presence_spans(minutes([came], 6), came) == ("§§ 60–62, del av § 59")
+    latecomer = person(KARIN, change(K.ARRIVED, 3, partly=True))
+    leaver = person(KARIN, change(K.LEFT, 3, partly=True))
+    assert list_places_fully_present(latecomer) == [4, 5, 6]
+    assert list_places_fully_present(leaver) == [1, 2]
+    assert format_presence_spans(minutes([latecomer], 6), latecomer) == ("§§ 60–62, del av § 59")
 
 
 def test_quorum_is_more_than_half_of_the_seats_f13_k11() -> None:
@@ -162,15 +162,15 @@ def test_two_substitutes_never_share_one_seat() -> None:
     assert [s.person.id for s in table.serving(1) if s.replaces] == [ROLF]
 
 
-def test_what_is_set_for_a_paragraph_goes_before_the_whole_meeting() -> None:
+def test_substitution_for_a_paragraph_overrides_the_one_for_the_meeting() -> None:
     people = board(
         person(ANNELI, present=False),
         person(GORAN, change(K.RECUSED, 2, 2)),
         person(ROLF, change(K.SERVING, 2, 2, replaces_id=GORAN), replaces_id=ANNELI),
     )
     table = build_presence_table(people, 3)
-    who = [[s.replaces.id for s in table.serving(p) if s.replaces] for p in (1, 2, 3)]
-    assert who == [[ANNELI], [GORAN], [ANNELI]]
+    replaced_ids = [[s.replaces.id for s in table.serving(p) if s.replaces] for p in (1, 2, 3)]
+    assert replaced_ids == [[ANNELI], [GORAN], [ANNELI]]
 
 
 def test_a_substitute_who_is_away_does_not_serve() -> None:
@@ -202,8 +202,10 @@ def test_a_substitute_who_serves_or_is_away_is_not_offered_sub() -> None:
 
 
 def test_somebody_who_left_and_serves_again_is_pointed_out_sub() -> None:
-    back = person(KARIN, change(K.LEFT, 1), change(K.ARRIVED, 3))
-    assert [p.id for p in list_returned_to_service(build_presence_table(board(back), 4))] == [KARIN]
+    returner = person(KARIN, change(K.LEFT, 1), change(K.ARRIVED, 3))
+    assert [p.id for p in list_returned_to_service(build_presence_table(board(returner), 4))] == [
+        KARIN
+    ]
 
 
 def test_coming_back_after_recusal_is_in_order_sub() -> None:
@@ -224,6 +226,6 @@ def test_nobody_leads_when_neither_chair_nor_vice_chair_is_there() -> None:
     assert build_presence_table(people, 1).chairs == []
 
 
-def test_places_become_runs() -> None:
+def test_places_are_grouped_into_consecutive_ranges() -> None:
     assert group_into_runs([5, 1, 2, 3, 7]) == [(1, 3), (5, 5), (7, 7)]
     assert group_into_runs([]) == []

@@ -51,7 +51,7 @@ from tests.unit.meetings.minutes.people import (
 
 K = ChangeKind
 PLACES = 5
-EVERY = range(1, PLACES + 1)
+ALL_PLACES = range(1, PLACES + 1)
 REGULARS = (CHAIR, VICE, KARIN, GORAN, ANNELI)
 SUBSTITUTES = (ROLF, ULLA, AKE)
 EVERYBODY = (*REGULARS, *SUBSTITUTES, HELENA, MAX)
@@ -62,7 +62,7 @@ ends = st.booleans()
 
 
 @st.composite
-def comings(draw: st.DrawFn) -> Change:
+def presence_changes(draw: st.DrawFn) -> Change:
     """Draw an arrival, a departure, or a span of presence or absence."""
     first, last = draw(spans)
     kind = draw(st.sampled_from([K.ARRIVED, K.LEFT, K.PRESENT, K.ABSENT]))
@@ -92,26 +92,26 @@ def duties(draw: st.DrawFn) -> Change:
 
 
 @st.composite
-def service(draw: st.DrawFn) -> Change:
+def substitutions(draw: st.DrawFn) -> Change:
     """Draw a substitute's service for any regular or in a vacant seat."""
     first, last = draw(spans)
     return change(K.SERVING, first, last, replaces_id=draw(st.sampled_from([*REGULARS, None])))
 
 
 @st.composite
-def people(draw: st.DrawFn, who: int) -> Attendee:
+def people(draw: st.DrawFn, attendee_id: int) -> Attendee:
     """Draw one attendee with arbitrary attendance changes."""
-    happens = [comings(), recusals(), duties()]
-    substitute = who in SUBSTITUTES
-    happens += [service()] if substitute else []
-    attests = draw(st.booleans()) if who in {KARIN, ROLF} else False
+    change_strategies = [presence_changes(), recusals(), duties()]
+    substitute = attendee_id in SUBSTITUTES
+    change_strategies += [substitutions()] if substitute else []
+    attests = draw(st.booleans()) if attendee_id in {KARIN, ROLF} else False
     return person(
-        who,
-        *draw(st.lists(st.one_of(happens), max_size=4)),
+        attendee_id,
+        *draw(st.lists(st.one_of(change_strategies), max_size=4)),
         present=draw(st.booleans()),
         replaces_id=draw(st.sampled_from([*REGULARS, None])) if substitute else None,
         attests=attests,
-        takes_minutes=who == HELENA,
+        takes_minutes=attendee_id == HELENA,
         mode=draw(st.sampled_from(Mode)),
     )
 
@@ -132,7 +132,7 @@ many = settings(max_examples=40, suppress_health_check=[HealthCheck.too_slow], d
 
 def serving_ids(table: PresenceTable, place: int) -> list[int]:
     """Return the ids of the attendees serving at a place."""
-    return [one.person.id for one in table.serving(place)]
+    return [seat_holder.person.id for seat_holder in table.serving(place)]
 
 
 @many
@@ -141,95 +141,100 @@ def test_rule_f13_nobody_serves_while_away_or_in_two_seats_and_no_seat_is_filled
     facts: MinutesFacts,
 ) -> None:
     table = facts.table
-    for place in EVERY:
+    for place in ALL_PLACES:
         services = table.serving(place)
         ids = serving_ids(table, place)
         assert len(ids) == len(set(ids))
-        replaced = [one.replaces.id for one in services if one.replaces]
+        replaced = [seat_holder.replaces.id for seat_holder in services if seat_holder.replaces]
         assert len(replaced) == len(set(replaced))
-        for one in services:
-            assert table.presence_of(one.person, place) is Presence.WHOLE
-            assert one.person.seated or one.person.substitute
-            if one.replaces:
-                assert table.presence_of(one.replaces, place) is not Presence.WHOLE
+        for seat_holder in services:
+            assert table.presence_of(seat_holder.person, place) is Presence.WHOLE
+            assert seat_holder.person.seated or seat_holder.person.substitute
+            if seat_holder.replaces:
+                assert table.presence_of(seat_holder.replaces, place) is not Presence.WHOLE
         vacancies = [s for s in services if s.person.substitute and s.replaces is None]
         assert len(vacancies) <= table.vacant
 
 
 @many
 @given(meetings())
-def test_rule_k14_quorum_is_the_number_who_serve_of_all_the_seats_whoever_is_recused(
+def test_rule_k14_quorum_counts_serving_members_of_all_seats_despite_recusals(
     facts: MinutesFacts,
 ) -> None:
     table = facts.table
     assert table.seats == max(facts.seats, len(REGULARS))
-    for place in EVERY:
+    for place in ALL_PLACES:
         quorum = table.quorum(place)
         assert quorum.serving == len(serving_ids(table, place)) <= quorum.seats == table.seats
         assert quorum.reached == (quorum.serving > table.seats / 2)
-    counted = [facts.spans([place]) for place in EVERY]
-    shown = list_quorum_runs(facts)
-    assert all(quorum in [table.quorum(place) for place in EVERY] for _, quorum, _ in shown)
-    assert len(shown) <= len(counted)
+    counted = [facts.spans([place]) for place in ALL_PLACES]
+    quorum_spans = list_quorum_runs(facts)
+    assert all(
+        quorum in [table.quorum(place) for place in ALL_PLACES] for _, quorum, _ in quorum_spans
+    )
+    assert len(quorum_spans) <= len(counted)
 
 
 @many
 @given(meetings())
-def test_rule_k12_whoever_is_recused_is_in_no_list_and_whoever_was_only_tried_loses_nothing(
+def test_rule_k12_recused_member_is_unlisted_and_a_rejected_recusal_changes_nothing(
     facts: MinutesFacts,
 ) -> None:
     table = facts.table
-    for place in EVERY:
+    for place in ALL_PLACES:
         lists = build_roster_at(facts, place)
         printed = [e.person.id for e in (*lists.deciding, *lists.not_serving, *lists.others)]
-        for one in facts.attendees:
-            if recused(one, place):
-                assert not was_ruled_not_recused(one, place)
-                assert table.presence_of(one, place) is Presence.AWAY
-                assert one.id not in printed
-                assert one not in (table.chair(place), table.secretary(place))
-                assert one not in list_available_substitutes(table, place, one)
-    freed = without_trials(facts).table
-    for place in EVERY:
+        for attendee in facts.attendees:
+            if recused(attendee, place):
+                assert not was_ruled_not_recused(attendee, place)
+                assert table.presence_of(attendee, place) is Presence.AWAY
+                assert attendee.id not in printed
+                assert attendee not in (table.chair(place), table.secretary(place))
+                assert attendee not in list_available_substitutes(table, place, attendee)
+    freed = without_rejected_recusals(facts).table
+    for place in ALL_PLACES:
         assert serving_ids(freed, place) == serving_ids(table, place)
     assert freed.presence == table.presence
 
 
-def without_trials(facts: MinutesFacts) -> MinutesFacts:
+def without_rejected_recusals(facts: MinutesFacts) -> MinutesFacts:
     """Return the meeting without the questions that the board found not to be recusal."""
-    found = tuple(
-        replace(one, changes=tuple(c for c in one.changes if c.ruling is not Ruling.NOT_RECUSED))
-        for one in facts.attendees
+    attendees = tuple(
+        replace(
+            attendee,
+            changes=tuple(c for c in attendee.changes if c.ruling is not Ruling.NOT_RECUSED),
+        )
+        for attendee in facts.attendees
     )
-    return replace(facts, attendees=found)
+    return replace(facts, attendees=attendees)
 
 
 @many
 @given(meetings())
-def test_rule_att_whoever_leads_is_there_and_of_the_board_and_who_writes_is_there(
+def test_rule_att_chair_and_secretary_of_each_paragraph_are_present(
     facts: MinutesFacts,
 ) -> None:
     table = facts.table
-    for place in EVERY:
+    for place in ALL_PLACES:
         leader, writer = table.chair(place), table.secretary(place)
         assert leader is None or table.presence_of(leader, place) is Presence.WHOLE
         assert writer is None or table.presence_of(writer, place)
         chosen = [
-            one
-            for one in table.attendees
-            for c in one.changes
+            attendee
+            for attendee in table.attendees
+            for c in attendee.changes
             if c.kind is K.CHAIRING
             and c.covers(place)
-            and place not in list_places_away(table, one, c)
+            and place not in list_places_away(table, attendee, c)
         ]
         assert leader in chosen or not chosen
     led = {
-        place: one
-        for one, found in table.chairs
-        for first, last in found
+        place: attendee
+        for attendee, chaired_spans in table.chairs
+        for first, last in chaired_spans
         for place in range(first, last + 1)
     }
-    assert led == {p: table.chair(p) for p in EVERY if table.chair(p) is not None}
+    assert led == {p: table.chair(p) for p in ALL_PLACES if table.chair(p) is not None}
 
 
 @many
@@ -238,19 +243,19 @@ def test_rule_att_everybody_signs_once_what_they_led_or_wrote_and_never_where_re
     facts: MinutesFacts,
 ) -> None:
     table = facts.table
-    found = list_signers(facts)
-    assert len({one.person_id for one in found}) == len(found)
-    for signer in found:
-        one = next(p for p in facts.attendees if p.person_id == signer.person_id)
-        own = [p for p in EVERY if one in (table.chair(p), table.secretary(p))]
-        places = EVERY if signer.role is SignerRole.ATTESTER else own
-        expected = [place for place in places if not recused(one, place)]
+    all_signers = list_signers(facts)
+    assert len({participant.person_id for participant in all_signers}) == len(all_signers)
+    for signer in all_signers:
+        participant = next(p for p in facts.attendees if p.person_id == signer.person_id)
+        duty_places = [p for p in ALL_PLACES if participant in (table.chair(p), table.secretary(p))]
+        places = ALL_PLACES if signer.role is SignerRole.ATTESTER else duty_places
+        expected = [place for place in places if not recused(participant, place)]
         whole = len(expected) == PLACES
         assert format_signed_spans(facts, signer) == ("" if whole else facts.spans(expected))
-    signed = {one.person_id for one in found}
-    for place in EVERY:
-        for one in (table.chair(place), table.secretary(place)):
-            assert one is None or one.person_id in signed
+    signed = {participant.person_id for participant in all_signers}
+    for place in ALL_PLACES:
+        for participant in (table.chair(place), table.secretary(place)):
+            assert participant is None or participant.person_id in signed
 
 
 @many
@@ -278,7 +283,7 @@ def test_the_lists_of_each_paragraph_agree_with_the_table_and_its_sentences_can_
     facts: MinutesFacts,
 ) -> None:
     table = facts.table
-    for place in EVERY:
+    for place in ALL_PLACES:
         lists = build_roster_at(facts, place)
         printed = [e.person.id for e in (*lists.deciding, *lists.not_serving, *lists.others)]
         assert sorted(printed) == sorted(p.id for p in table.present(place))
@@ -292,14 +297,14 @@ def test_the_lists_of_each_paragraph_agree_with_the_table_and_its_sentences_can_
 
 @many
 @given(meetings())
-def test_every_exception_and_problem_can_be_put_in_words(facts: MinutesFacts) -> None:
+def test_every_attendance_change_and_problem_has_a_text(facts: MinutesFacts) -> None:
     table = facts.table
-    for one in facts.attendees:
-        assert all(describe_change(facts, c) for c in one.changes)
+    for attendee in facts.attendees:
+        assert all(describe_change(facts, c) for c in attendee.changes)
     assert all(problem.sentence for problem in freezing_problems(facts))
-    for one in list_returned_to_service(table):
-        served = [place for place, _ in table.places_served(one)]
+    for attendee in list_returned_to_service(table):
+        served = [place for place, _ in table.places_served(attendee)]
         assert any(
-            table.presence_of(one, place) is Presence.AWAY and not recused(one, place)
+            table.presence_of(attendee, place) is Presence.AWAY and not recused(attendee, place)
             for place in range(served[0], served[-1])
         )

@@ -45,14 +45,14 @@ def recusal(first: int = 8, last: int | None = 8, **values: Any) -> Change:
     return change(K.RECUSED, first, last, **{"ruling": Ruling.UNDISPUTED, **values})
 
 
-def told(*people: Attendee, place: int = 8) -> list[str]:
+def list_recusal_notes(*people: Attendee, place: int = 8) -> list[str]:
     """Return the minutes' sentences about recusal at a §."""
     facts: MinutesFacts = minutes(board(*people))
     return recusal_sentences(facts, place)
 
 
-def test_rule_k12_somebody_recused_raised_by_another_without_trial_is_told_so() -> None:
-    assert told(person(GORAN, recusal(raised_by_id=KARIN))) == [
+def test_rule_k12_undisputed_recusal_raised_by_another_is_noted() -> None:
+    assert list_recusal_notes(person(GORAN, recusal(raised_by_id=KARIN))) == [
         (
             "Fråga om jäv för Göran Lidgren väcks av Karin Wallmark. Göran Lidgren lämnar "
             "sammanträdet under handläggningen."
@@ -70,14 +70,12 @@ def test_rule_k12_somebody_recused_raised_by_another_without_trial_is_told_so() 
         ),
     ],
 )
-def test_rule_k12_the_boards_ruling_that_somebody_is_recused_is_told(
-    raised_by: int | None, begins: str
-) -> None:
+def test_rule_k12_boards_ruling_of_recusal_is_noted(raised_by: int | None, begins: str) -> None:
     ruled = recusal(
         ruling=Ruling.RECUSED, raised_by_id=raised_by, ground_kind=RecusalGround.REPRESENTS
     )
     substitute = person(ULLA, change(K.SERVING, 8, 8, replaces_id=GORAN))
-    assert told(person(GORAN, ruled), substitute) == [
+    assert list_recusal_notes(person(GORAN, ruled), substitute) == [
         (
             f"{begins} Styrelsen finner att jäv föreligger. Göran Lidgren lämnar sammanträdet "
             "under handläggningen. Ulla Marklén tjänstgör i ärendet."
@@ -92,13 +90,13 @@ def test_rule_k12_the_boards_ruling_that_somebody_is_recused_is_told(
         (VICE, "Fråga om jäv för Göran Lidgren väcks av Östen Forsmark."),
     ],
 )
-def test_rule_k12_whom_the_board_finds_not_recused_keeps_seat_vote_and_signature(
+def test_rule_k12_member_found_not_recused_keeps_seat_vote_and_signature(
     raised_by: int | None, begins: str
 ) -> None:
     goran = person(GORAN, recusal(ruling=Ruling.NOT_RECUSED, raised_by_id=raised_by))
     facts = minutes(board(goran))
     table = facts.table
-    assert told(goran) == [f"{begins} Styrelsen finner att jäv inte föreligger."]
+    assert list_recusal_notes(goran) == [f"{begins} Styrelsen finner att jäv inte föreligger."]
     assert not recused(goran, 8)
     assert was_ruled_not_recused(goran, 8)
     assert not was_ruled_not_recused(goran, 9)
@@ -113,14 +111,14 @@ def test_rule_k12_a_later_recusal_at_the_same_paragraph_is_what_counts() -> None
     assert not was_ruled_not_recused(goran, 8)
 
 
-def test_rule_k12_several_people_alike_in_one_paragraph_are_told_together() -> None:
+def test_rule_k12_identical_recusals_share_one_sentence() -> None:
     same = {"ground_kind": RecusalGround.PARTY}
     people = [
         person(GORAN, recusal(**same)),
         person(ANNELI, recusal(**same)),
         person(KARIN, recusal(ground_kind=RecusalGround.ASSISTS)),
     ]
-    assert told(*people) == [
+    assert list_recusal_notes(*people) == [
         (
             "Karin Wallmark anmäler jäv (6 kap. 28 § 4 kommunallagen) och lämnar sammanträdet "
             "under handläggningen."
@@ -132,14 +130,14 @@ def test_rule_k12_several_people_alike_in_one_paragraph_are_told_together() -> N
     ]
 
 
-def test_rule_k12_who_serves_for_whom_is_told_when_several_are_recused() -> None:
+def test_rule_k12_each_substitute_is_named_when_several_are_recused() -> None:
     people = [
         person(GORAN, recusal()),
         person(ANNELI, recusal()),
         person(ULLA, change(K.SERVING, 8, 8, replaces_id=GORAN)),
         person(ROLF, change(K.SERVING, 8, 8, replaces_id=ANNELI)),
     ]
-    assert told(*people) == [
+    assert list_recusal_notes(*people) == [
         (
             "Göran Lidgren och Anneli Nyhlén anmäler jäv och lämnar sammanträdet under "
             "handläggningen. I ärendet tjänstgör Ulla Marklén för Göran Lidgren och Rolf Hedqvist "
@@ -148,16 +146,18 @@ def test_rule_k12_who_serves_for_whom_is_told_when_several_are_recused() -> None
     ]
 
 
-def test_rule_k12_recusal_from_several_paragraphs_is_told_once_with_the_span() -> None:
+def test_rule_k12_recusal_from_several_paragraphs_is_noted_once_with_the_span() -> None:
     goran = person(GORAN, recusal(8, 10))
-    assert told(goran) == [
+    assert list_recusal_notes(goran) == [
         "Göran Lidgren anmäler jäv och lämnar sammanträdet under handläggningen av §§ 64–66."
     ]
-    assert told(goran, place=9) == []
-    assert told(person(GORAN, recusal(8, None)))[0].endswith("handläggningen av §§ 64–70.")
+    assert list_recusal_notes(goran, place=9) == []
+    assert list_recusal_notes(person(GORAN, recusal(8, None)))[0].endswith(
+        "handläggningen av §§ 64–70."
+    )
 
 
-def test_the_ground_is_told_by_law_and_in_own_words() -> None:
+def test_ground_combines_the_legal_reference_and_free_text() -> None:
     assert format_recusal_ground(recusal()) == ""
     assert format_recusal_ground(recusal(ground="egen sak")) == "egen sak"
     ground = {"ground_kind": RecusalGround.OTHER}
@@ -165,15 +165,15 @@ def test_the_ground_is_told_by_law_and_in_own_words() -> None:
     assert format_recusal_ground(recusal(ground="granne", **ground)) == (
         "6 kap. 28 § 5 kommunallagen, granne"
     )
-    written = "6 kap. 28 § 1 kommunallagen"
-    assert format_recusal_ground(recusal(ground=written, **ground)) == written
+    legal_reference = "6 kap. 28 § 1 kommunallagen"
+    assert format_recusal_ground(recusal(ground=legal_reference, **ground)) == legal_reference
 
 
 def test_rule_k13_an_official_is_recused_too_and_it_changes_no_seat() -> None:
     helena = person(HELENA, recusal(), takes_minutes=True, title="förbundschef")
     facts = minutes(board(helena))
     table = facts.table
-    assert told(helena) == [
+    assert list_recusal_notes(helena) == [
         "Helena Rosvall anmäler jäv och lämnar sammanträdet under handläggningen."
     ]
     assert table.quorum(8).serving == 5
@@ -183,7 +183,7 @@ def test_rule_k13_an_official_is_recused_too_and_it_changes_no_seat() -> None:
     assert build_roster_at(facts, 8).others == ()
 
 
-def test_rule_k12_nothing_else_that_is_said_puts_a_recused_person_back() -> None:
+def test_rule_k12_recusal_overrides_other_attendance_changes() -> None:
     goran = person(GORAN, recusal(), change(K.PRESENT, 8, 8), change(K.ARRIVED, 8))
     assert minutes(board(goran)).table.presence_of(goran, 8) is Presence.AWAY
 
@@ -199,7 +199,7 @@ def test_rule_k14_recusal_gives_no_relief_from_quorum() -> None:
     ]
 
 
-def test_rule_att_who_leads_and_writes_for_the_recused_is_told_after_the_recusal() -> None:
+def test_rule_att_stand_in_chair_and_secretary_are_noted_after_the_recusal() -> None:
     helena = person(HELENA, recusal(), takes_minutes=True)
     people = [person(CHAIR, recusal()), helena, person(KARIN, change(K.WRITING, 8, 8))]
     facts = minutes(board(*people))

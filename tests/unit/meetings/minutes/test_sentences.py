@@ -54,7 +54,7 @@ from tests.unit.meetings.minutes.people import (
 K = ChangeKind
 
 
-def told(place: int, *people: object, places: int = 14, seats: int = 5) -> list[str]:
+def list_presence_notes(place: int, *people: object, places: int = 14, seats: int = 5) -> list[str]:
     """Return the attendance sentences at a place, for a board with these people."""
     facts = minutes(board(*people), places, seats=seats)  # type: ignore[arg-type]
     return presence_sentences(facts, place)
@@ -76,81 +76,87 @@ def test_spans_read_as_a_secretary_writes_them() -> None:
     assert format_runs_label("§ {number}", [], 2016) == ""
 
 
-def test_arrivals_and_departures_are_told_where_they_happen() -> None:
-    came = person(VICE, change(K.ARRIVED, 5, clock=time(10, 15)))
-    left = person(KARIN, change(K.LEFT, 10, clock=time(14, 20)))
-    assert told(5, came) == ["Östen Forsmark anländer kl. 10.15, före § 61."]
-    assert told(10, left) == []
-    assert leaving_sentences(minutes(board(left), 14), 10) == [
+def test_arrivals_and_departures_are_noted_where_they_happen() -> None:
+    latecomer = person(VICE, change(K.ARRIVED, 5, clock=time(10, 15)))
+    leaver = person(KARIN, change(K.LEFT, 10, clock=time(14, 20)))
+    assert list_presence_notes(5, latecomer) == ["Östen Forsmark anländer kl. 10.15, före § 61."]
+    assert list_presence_notes(10, leaver) == []
+    assert leaving_sentences(minutes(board(leaver), 14), 10) == [
         "Karin Wallmark lämnar sammanträdet kl. 14.20, efter § 66."
     ]
-    assert told(6, came) == []
+    assert list_presence_notes(6, latecomer) == []
 
 
 def test_arrivals_and_departures_without_a_time_or_in_the_middle_of_a_paragraph() -> None:
-    assert told(5, person(VICE, change(K.ARRIVED, 5))) == ["Östen Forsmark anländer före § 61."]
-    assert told(5, person(VICE, change(K.ARRIVED, 5, partly=True, clock=time(10)))) == [
-        "Östen Forsmark anländer kl. 10.00, under § 61."
+    assert list_presence_notes(5, person(VICE, change(K.ARRIVED, 5))) == [
+        "Östen Forsmark anländer före § 61."
     ]
-    assert told(5, person(VICE, change(K.LEFT, 5, partly=True))) == [
+    assert list_presence_notes(
+        5, person(VICE, change(K.ARRIVED, 5, partly=True, clock=time(10)))
+    ) == ["Östen Forsmark anländer kl. 10.00, under § 61."]
+    assert list_presence_notes(5, person(VICE, change(K.LEFT, 5, partly=True))) == [
         "Östen Forsmark lämnar sammanträdet under § 61."
     ]
 
 
-def test_being_away_or_there_for_a_span_is_told_for_the_board_only() -> None:
-    assert told(7, person(KARIN, change(K.ABSENT, 7, 8))) == [
+def test_presence_or_absence_span_is_noted_only_for_board_members() -> None:
+    assert list_presence_notes(7, person(KARIN, change(K.ABSENT, 7, 8))) == [
         "Karin Wallmark är inte närvarande under §§ 63–64."
     ]
-    assert told(7, person(KARIN, change(K.ABSENT, 7, 7, partly=True))) == [
+    assert list_presence_notes(7, person(KARIN, change(K.ABSENT, 7, 7, partly=True))) == [
         "Karin Wallmark är inte närvarande under en del av § 63."
     ]
-    assert told(7, person(KARIN, change(K.PRESENT, 7), present=False)) == [
+    assert list_presence_notes(7, person(KARIN, change(K.PRESENT, 7), present=False)) == [
         "Karin Wallmark är närvarande under §§ 63–70."
     ]
-    assert told(7, person(MAX, change(K.PRESENT, 7, 7), present=False)) == []
+    assert list_presence_notes(7, person(MAX, change(K.PRESENT, 7, 7), present=False)) == []
 
 
 def test_service_names_organisation_regular_and_span() -> None:
     away = person(ANNELI, present=False)
     whole = person(ROLF, replaces_id=ANNELI)
-    assert told(1, away, whole) == [
+    assert list_presence_notes(1, away, whole) == [
         "Rolf Hedqvist (Försäkringskassan) tjänstgör för Anneli Nyhlén."
     ]
-    assert told(2, away, whole) == []
+    assert list_presence_notes(2, away, whole) == []
     late = person(ANNELI, change(K.ARRIVED, 5))
-    assert told(1, late, whole) == [
+    assert list_presence_notes(1, late, whole) == [
         "Rolf Hedqvist (Försäkringskassan) tjänstgör för Anneli Nyhlén §§ 57–60."
     ]
     now_and_then = person(ANNELI, change(K.ABSENT, 2, 2), change(K.ABSENT, 5, 6))
     steps_in = person(ROLF, change(K.SERVING, 1, replaces_id=ANNELI))
-    assert [told(place, now_and_then, steps_in)[-1:] for place in (2, 5)] == [
+    assert [list_presence_notes(place, now_and_then, steps_in)[-1:] for place in (2, 5)] == [
         ["Rolf Hedqvist (Försäkringskassan) tjänstgör för Anneli Nyhlén §§ 58, 61–62."],
         ["Anneli Nyhlén är inte närvarande under §§ 61–62."],
     ]
     vacant = replace(person(ROLF, change(K.SERVING, 1)), member_organisation="")
-    assert told(1, vacant, seats=6) == [
+    assert list_presence_notes(1, vacant, seats=6) == [
         "Styrelsen har 6 platser, varav en är vakant.",
         "Rolf Hedqvist tjänstgör på vakant plats.",
     ]
 
 
-def test_distance_is_told_once_f16() -> None:
+def test_remote_attendance_is_noted_once_f16() -> None:
     remote = person(KARIN, change(K.ARRIVED, 2), mode=Mode.VIDEO)
-    assert told(1, remote) == []
-    assert told(2, remote)[1] == "Karin Wallmark deltar på distans med ljud och bild."
-    assert told(3, remote) == []
-    assert told(1, person(KARIN, mode=Mode.AUDIO)) == [
+    assert list_presence_notes(1, remote) == []
+    assert (
+        list_presence_notes(2, remote)[1] == "Karin Wallmark deltar på distans med ljud och bild."
+    )
+    assert list_presence_notes(3, remote) == []
+    assert list_presence_notes(1, person(KARIN, mode=Mode.AUDIO)) == [
         "Karin Wallmark deltar på distans med enbart ljud."
     ]
 
 
-def test_another_chair_is_told_where_she_begins() -> None:
+def test_stand_in_chair_is_noted_at_the_first_paragraph() -> None:
     away = person(CHAIR, change(K.ABSENT, 8, 9))
-    assert told(8, away)[1:] == ["Östen Forsmark inträder som ordförande under §§ 64–65."]
-    assert told(9, away) == []
+    assert list_presence_notes(8, away)[1:] == [
+        "Östen Forsmark inträder som ordförande under §§ 64–65."
+    ]
+    assert list_presence_notes(9, away) == []
 
 
-def test_a_missing_quorum_is_told_where_something_is_to_be_decided_f13() -> None:
+def test_missing_quorum_is_noted_only_at_decision_items_f13() -> None:
     people = board(*(person(who, present=False) for who in (VICE, KARIN, GORAN)))
     facts = minutes(people, 2)
     assert presence_sentences(facts, 1) == [
@@ -160,7 +166,7 @@ def test_a_missing_quorum_is_told_where_something_is_to_be_decided_f13() -> None
     assert presence_sentences(informed, 1) == []
 
 
-def test_recusal_is_told_with_ground_and_who_serves_k12() -> None:
+def test_recusal_note_names_the_ground_and_the_substitute_k12() -> None:
     people = board(
         person(GORAN, change(K.RECUSED, 8, 8, ground="6 kap. 28 § 1 kommunallagen")),
         person(ULLA, change(K.SERVING, 8, 8, replaces_id=GORAN)),
@@ -183,9 +189,9 @@ def test_recusal_without_ground_or_substitute() -> None:
     ]
 
 
-def test_exceptions_in_a_few_words() -> None:
+def test_attendance_changes_have_short_descriptions() -> None:
     facts = minutes(board())
-    said = {
+    changes_by_text = {
         "kom före § 61 kl. 10.15": change(K.ARRIVED, 5, clock=time(10, 15)),
         "kom under § 61": change(K.ARRIVED, 5, partly=True),
         "gick efter § 66": change(K.LEFT, 10),
@@ -196,11 +202,11 @@ def test_exceptions_in_a_few_words() -> None:
         "tjänstgör på vakant plats § 57": change(K.SERVING, 1, 1),
         "jäv vid § 64": change(K.RECUSED, 8, 8),
     }
-    for words, one in said.items():
-        assert describe_change(facts, one) == words
+    for words, attendance_change in changes_by_text.items():
+        assert describe_change(facts, attendance_change) == words
 
 
-def test_standing_sentences() -> None:
+def test_standard_attester_closing_and_attestation_sentences() -> None:
     assert attesters_clause(["Karin", "Göran", "Anneli"]) == (
         "utse Karin, Göran och Anneli att tillsammans med ordföranden justera protokollet"
     )
@@ -220,19 +226,19 @@ def test_standing_sentences() -> None:
 
 def test_the_agendas_decision_names_what_was_added() -> None:
     agenda = paragraph(1, "Dagordning", standing=StandingPart.AGENDA)
-    own = [paragraph(place, f"Eget {place}", added=True) for place in (2, 3)]
+    added_items = [paragraph(place, f"Eget {place}", added=True) for place in (2, 3)]
     other = paragraph(4, "Övriga frågor", standing=StandingPart.OTHER_QUESTIONS, added=True)
     last = paragraph(5, "Studiebesök", added=True)
-    everything = [agenda, *own, other, last]
-    assert list_added_paragraphs(everything) == [*own, last]
+    everything = [agenda, *added_items, other, last]
+    assert list_added_paragraphs(everything) == [*added_items, last]
     assert agenda_clause([], everything) == "godkänna dagordningen"
     assert agenda_clause([last], everything) == (
         "godkänna dagordningen med tillägget att ”Studiebesök” tas upp under Övriga frågor"
     )
-    assert agenda_clause([own[0]], [agenda, own[0]]) == (
+    assert agenda_clause([added_items[0]], [agenda, added_items[0]]) == (
         "godkänna dagordningen med tillägget att ”Eget 2” tas upp som eget ärende"
     )
-    assert agenda_clause([*own, last], everything) == (
+    assert agenda_clause([*added_items, last], everything) == (
         "godkänna dagordningen med tilläggen att ”Eget 2” och ”Eget 3” tas upp som egna ärenden "
         "och att ”Studiebesök” tas upp under Övriga frågor"
     )
@@ -274,7 +280,7 @@ def test_the_front_page_lists_everybody_once_with_what_they_were() -> None:
     assert format_presence_spans(facts, people[0]) == ""
 
 
-def test_whoever_led_or_wrote_in_anothers_place_stands_as_that_and_the_absent_are_named() -> None:
+def test_front_page_shows_stand_in_roles_and_absentees() -> None:
     people = board(
         person(CHAIR, present=False),
         person(VICE, present=False),
@@ -324,8 +330,8 @@ def test_the_lists_of_one_paragraph_say_for_whom_and_for_which_part() -> None:
 
 def test_quorum_is_shown_once_for_each_span_where_the_same_people_serve() -> None:
     facts = minutes(board(person(VICE, change(K.ARRIVED, 5))))
-    found = [(spans, quorum.text) for spans, quorum, _ in list_quorum_runs(facts)]
-    assert found == [("§§ 57–60", "4 av 5, beslutsför"), ("§§ 61–70", "5 av 5, beslutsför")]
+    quorum_spans = [(spans, quorum.text) for spans, quorum, _ in list_quorum_runs(facts)]
+    assert quorum_spans == [("§§ 57–60", "4 av 5, beslutsför"), ("§§ 61–70", "5 av 5, beslutsför")]
 
 
 def test_every_paragraph_has_a_mark_for_how_far_it_has_come() -> None:

@@ -24,20 +24,22 @@ AGAINST = motion(6, MotionKind.REJECTION)
 APPROVAL = motion(7, MotionKind.APPROVAL)
 
 
-def pending(*acts):
+def list_pending_sides(*acts):
     return [question.sides for question in list_pending(*matter(*acts))]
 
 
-def pairs(*questions):
+def to_option_pairs(*questions):
     return [tuple(map(option, sides)) for sides in questions]
 
 
-def winners(*acts):
+def list_winners(*acts):
     return [answer.winner for answer in list_answers(*matter(*acts))]
 
 
 def test_rule_k3_whether_to_decide_today_is_put_first_and_additions_last():
-    assert pending(ADDITION, APPROVAL, AGAINST, LOWER, REFERRAL, TABLING) == pairs(
+    assert list_pending_sides(
+        ADDITION, APPROVAL, AGAINST, LOWER, REFERRAL, TABLING
+    ) == to_option_pairs(
         (TODAY, TABLING),
         (TODAY, REFERRAL),
         (PROPOSAL, LOWER),
@@ -49,36 +51,43 @@ def test_rule_k3_whether_to_decide_today_is_put_first_and_additions_last():
 def test_a_motion_against_an_addition_is_no_motion_against_the_proposal():
     against_addition = motion(8, MotionKind.REJECTION, target_id=ADDITION.id)
 
-    assert pending(ADDITION, against_addition) == pending(ADDITION)
+    assert list_pending_sides(ADDITION, against_addition) == list_pending_sides(ADDITION)
 
 
 def test_motions_to_postpone_the_same_thing_in_the_same_way_are_put_as_one():
     second = motion(8, MotionKind.TABLING)
 
-    assert pending(TABLING, second) == pending(TABLING)
-    assert pending(TABLING, second, finding(TODAY, second)) == pending()
+    assert list_pending_sides(TABLING, second) == list_pending_sides(TABLING)
+    assert list_pending_sides(TABLING, second, finding(TODAY, second)) == list_pending_sides()
 
 
 def test_nothing_is_put_about_what_is_postponed_or_rejected():
     table_part = motion(8, MotionKind.TABLING, keys=(2,))
     amend_part = motion(9, MotionKind.AMENDMENT, "sänka", keys=(2,))
 
-    assert pending(TABLING, LOWER, finding(TABLING, TODAY)) == []
-    assert pending(AGAINST, ADDITION, finding(REJECTION, PROPOSAL)) == []
-    assert pending(table_part, amend_part, finding(table_part, TODAY)) == pending()
+    assert list_pending_sides(TABLING, LOWER, finding(TABLING, TODAY)) == []
+    assert list_pending_sides(AGAINST, ADDITION, finding(REJECTION, PROPOSAL)) == []
+    assert (
+        list_pending_sides(table_part, amend_part, finding(table_part, TODAY))
+        == list_pending_sides()
+    )
 
 
-def test_an_amendment_is_put_against_what_holds_so_far():
-    assert pending(LOWER, HIGHER, finding(LOWER, PROPOSAL)) == pairs((LOWER, HIGHER))
-    assert pending(LOWER, HIGHER, finding(PROPOSAL, LOWER)) == pairs((PROPOSAL, HIGHER))
+def test_amendment_is_put_against_the_current_winner():
+    assert list_pending_sides(LOWER, HIGHER, finding(LOWER, PROPOSAL)) == to_option_pairs(
+        (LOWER, HIGHER)
+    )
+    assert list_pending_sides(LOWER, HIGHER, finding(PROPOSAL, LOWER)) == to_option_pairs(
+        (PROPOSAL, HIGHER)
+    )
 
 
 def test_the_winner_of_two_counter_proposals_meets_the_proposal_only_if_that_was_moved():
     acts = (LOWER, HIGHER, finding(HIGHER, LOWER))
 
-    assert pending(*acts) == []
-    assert pending(*acts, APPROVAL) == pairs((PROPOSAL, HIGHER))
-    assert pending(*acts, APPROVAL, finding(PROPOSAL, HIGHER)) == []
+    assert list_pending_sides(*acts) == []
+    assert list_pending_sides(*acts, APPROVAL) == to_option_pairs((PROPOSAL, HIGHER))
+    assert list_pending_sides(*acts, APPROVAL, finding(PROPOSAL, HIGHER)) == []
 
 
 @pytest.mark.parametrize(
@@ -87,14 +96,14 @@ def test_the_winner_of_two_counter_proposals_meets_the_proposal_only_if_that_was
 def test_a_decided_ballot_overrides_the_finding_whatever_yes_stands_for(votes, winner):
     vote = ballot(REJECTION, PROPOSAL, *votes)
 
-    assert winners(finding(PROPOSAL, REJECTION), vote) == [winner]
-    assert winners(vote, finding(PROPOSAL, REJECTION)) == [winner]
+    assert list_winners(finding(PROPOSAL, REJECTION), vote) == [winner]
+    assert list_winners(vote, finding(PROPOSAL, REJECTION)) == [winner]
 
 
 def test_words_and_points_of_order_answer_nothing():
     words = PropositionFacts(0, "bifall respektive avslag", "styrelsen avslår förslaget")
 
-    assert winners(AGAINST, words, finding(*POINT_OF_ORDER.sides)) == []
+    assert list_winners(AGAINST, words, finding(*POINT_OF_ORDER.sides)) == []
 
 
 @pytest.mark.parametrize(
@@ -130,14 +139,14 @@ def test_a_kontravotering_only_chooses_the_side_of_the_main_vote(order, votes, a
 def test_an_amendment_meets_a_proposal_that_has_beaten_another():
     acts = (LOWER, HIGHER, finding(PROPOSAL, HIGHER), finding(LOWER, HIGHER))
 
-    assert pending(*acts) == pairs((PROPOSAL, LOWER))
+    assert list_pending_sides(*acts) == to_option_pairs((PROPOSAL, LOWER))
 
 
 SIDES = (PROPOSAL, LOWER, HIGHER, motion(8, MotionKind.AMENDMENT, "halvera"))
 
 
 @given(ranking=st.permutations(SIDES), data=st.data())
-def test_the_only_unbeaten_side_holds_in_whatever_order_the_questions_stand(ranking, data):
+def test_only_unbeaten_side_wins_in_any_order_of_questions(ranking, data):
     every_pair = list(combinations(ranking, 2))
     needed = [(data.draw(st.sampled_from(ranking[:at])), ranking[at]) for at in range(1, 4)]
     more = data.draw(st.lists(st.sampled_from(every_pair)))

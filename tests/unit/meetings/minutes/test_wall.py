@@ -22,8 +22,8 @@ from tests.unit.meetings.minutes.people import (
 
 def shown(place: int = 1, *people: Attendee, **values: Any) -> Wall:
     """Return the wall at a §, the first of which has these values."""
-    made = minutes(board(*people), paragraphs=[paragraph(1, **values), paragraph(2)])
-    return build_wall(made, place)
+    minutes_facts = minutes(board(*people), paragraphs=[paragraph(1, **values), paragraph(2)])
+    return build_wall(minutes_facts, place)
 
 
 def test_the_wall_shows_the_proposal_that_was_sent_and_not_the_draft_of_the_decision() -> None:
@@ -41,23 +41,23 @@ def test_the_wall_shows_the_proposal_that_was_sent_and_not_the_draft_of_the_deci
     assert wall.quorum.text == "5 av 5, beslutsför"
 
 
-def test_rule_k12_who_has_left_the_room_does_not_follow_the_motions_on_a_tablet() -> None:
-    out = person(ANNELI, change(ChangeKind.RECUSED, 1, 1, ruling=Ruling.RECUSED))
+def test_rule_k12_recused_member_cannot_see_the_motions() -> None:
+    recused_member = person(ANNELI, change(ChangeKind.RECUSED, 1, 1, ruling=Ruling.RECUSED))
     motion = MotionFacts(1, MotionKind.REJECTION, (KARIN,))
     first = paragraph(1, deliberation=Deliberation(motions=(motion,)))
-    made = minutes(board(out), paragraphs=[first, paragraph(2)])
+    minutes_facts = minutes(board(recused_member), paragraphs=[first, paragraph(2)])
 
-    assert build_wall(made, 1, reader_id=KARIN).motions
-    assert build_wall(made, 1, reader_id=out.person_id).motions == ()
+    assert build_wall(minutes_facts, 1, reader_id=KARIN).motions
+    assert build_wall(minutes_facts, 1, reader_id=recused_member.person_id).motions == ()
 
 
-def test_rule_k12_who_is_recused_is_shown_and_who_was_found_not_to_be_is_not() -> None:
-    out = person(ANNELI, change(ChangeKind.RECUSED, 1, 1, ruling=Ruling.RECUSED))
+def test_rule_k12_wall_lists_upheld_recusals_only() -> None:
+    recused_member = person(ANNELI, change(ChangeKind.RECUSED, 1, 1, ruling=Ruling.RECUSED))
     tried = person(KARIN, change(ChangeKind.RECUSED, 1, 1, ruling=Ruling.NOT_RECUSED))
-    wall = shown(1, out, tried)
+    wall = shown(1, recused_member, tried)
     assert wall.recused == ("Anneli Nyhlén",)
     assert wall.quorum.serving == 4
-    assert shown(2, out, tried).recused == ()
+    assert shown(2, recused_member, tried).recused == ()
 
 
 def test_rule_k3_withdrawn_motions_are_not_shown() -> None:
@@ -71,18 +71,18 @@ def test_rule_k3_withdrawn_motions_are_not_shown() -> None:
 
 def test_a_ballot_is_shown_when_it_has_a_result() -> None:
     begun = BallotFacts(1, kind=BallotKind.ELECTION)
-    held = BallotFacts(
+    counted = BallotFacts(
         2,
         kind=BallotKind.ELECTION,
         secret=True,
         candidates=(CandidateFacts("Karin Wallmark", 3), CandidateFacts("Göran Lidgren", 2)),
     )
-    (ballot,) = shown(deliberation=Deliberation(ballots=(begun, held))).ballots
+    (ballot,) = shown(deliberation=Deliberation(ballots=(begun, counted))).ballots
     assert ballot.about == "Valet sker med slutna sedlar."
     assert "Karin Wallmark är därmed vald." in ballot.outcome
 
 
-def test_behind_closed_doors_nothing_is_told_about_the_matter() -> None:
+def test_wall_hides_a_matter_behind_closed_doors() -> None:
     wall = shown(
         heading="Namngiven person",
         case_number="2017/0012",
@@ -102,14 +102,14 @@ def test_behind_closed_doors_nothing_is_told_about_the_matter() -> None:
     )
 
 
-def test_somebody_leads_even_the_empty_room_and_much_text_gets_smaller_letters() -> None:
+def test_empty_room_has_no_chair_and_long_text_is_flagged() -> None:
     everybody = [person(who, present=False) for who in (1, 2, 3, 4, 5)]
     assert shown(1, *everybody).chair == ""
     assert not shown().long
     assert shown(proposal=("x" * 300, "y" * 300)).long
 
 
-def test_the_wall_shows_the_decision_once_it_has_been_said_what_became_of_the_matter() -> None:
+def test_wall_shows_the_decision_once_the_outcome_is_set() -> None:
     values = {"proposal": ("bevilja 600 000 kr",), "clauses": ("bevilja 500 000 kr",)}
     assert shown(**values).ended == ""
 
@@ -119,7 +119,7 @@ def test_the_wall_shows_the_decision_once_it_has_been_said_what_became_of_the_ma
     assert shown(**values, outcome=Outcome.TABLED).ended == "Bordlagt"
 
 
-def test_what_is_dealt_with_behind_closed_doors_has_no_name_in_the_list_of_all() -> None:
+def test_closed_door_item_has_no_heading_in_the_walls_agenda() -> None:
     wall = shown(heading="Hemligt", behind_closed_doors=True, outcome=Outcome.DECIDED)
 
     assert [(line.heading, line.current) for line in wall.agenda] == [("", True), ("Ärende", False)]

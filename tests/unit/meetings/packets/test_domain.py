@@ -38,14 +38,16 @@ CONTENTS = Contents(
 )
 
 
-def test_every_kind_of_file_that_is_kept_has_a_way_to_become_pages():
-    ways = {kind.extension: get_conversion(kind.media_type) for kind in KINDS_BY_EXTENSION.values()}
+def test_every_accepted_file_type_has_a_pdf_conversion():
+    conversions = {
+        kind.extension: get_conversion(kind.media_type) for kind in KINDS_BY_EXTENSION.values()
+    }
 
-    assert Conversion.NONE not in ways.values()
-    assert ways["pdf"] is Conversion.AS_IT_IS
-    assert ways["docx"] is ways["odt"] is Conversion.OFFICE
-    assert ways["png"] is ways["jpeg"] is Conversion.IMAGE
-    assert ways["csv"] is Conversion.TEXT
+    assert Conversion.NONE not in conversions.values()
+    assert conversions["pdf"] is Conversion.AS_IT_IS
+    assert conversions["docx"] is conversions["odt"] is Conversion.OFFICE
+    assert conversions["png"] is conversions["jpeg"] is Conversion.IMAGE
+    assert conversions["csv"] is Conversion.TEXT
     assert get_conversion("application/x-okand") is Conversion.NONE
 
 
@@ -61,17 +63,19 @@ def test_each_part_begins_where_the_one_before_ended():
 
 
 def test_the_bookmarks_lead_to_items_in_the_summons_and_to_annexes():
-    made = build_bookmarks(CONTENTS, summons_page=2, item_pages=[2, 3, 3], paper_pages=[6, 7, 9])
+    bookmarks = build_bookmarks(
+        CONTENTS, summons_page=2, item_pages=[2, 3, 3], paper_pages=[6, 7, 9]
+    )
 
-    assert made[:3] == (
+    assert bookmarks[:3] == (
         Bookmark("Innehåll", 1),
         Bookmark("Kallelse", 2),
         Bookmark("1. Sammanträdet öppnas", 2),
     )
-    assert made[3] == Bookmark(
+    assert bookmarks[3] == Bookmark(
         "2. Ansökan", 3, (Bookmark("Bilaga 3, Ansökan", 6), Bookmark("Bilaga 4, Ansökan", 7))
     )
-    assert made[4] == Bookmark("Bilagor utan ärende", 3, (Bookmark("Bilaga 5, Ansökan", 9),))
+    assert bookmarks[4] == Bookmark("Bilagor utan ärende", 3, (Bookmark("Bilaga 5, Ansökan", 9),))
 
 
 @pytest.mark.parametrize(
@@ -88,5 +92,5 @@ def test_whatever_changes_in_the_papers_changes_the_fingerprint(changed):
     assert changed.fingerprint() != CONTENTS.fingerprint()
 
 
-def test_progress_is_told_in_words():
+def test_progress_text_counts_the_papers():
     assert format_progress(7, 61) == "7 av 61 handlingar"

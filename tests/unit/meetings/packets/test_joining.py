@@ -21,24 +21,24 @@ START = (Bookmark("Början", 1),)
 ABOUT = PdfMetadata("Handlingar åäö", "Förbundet", "D:20170215110000Z", "0123456789abcdef" * 2)
 
 
-def drawn(*texts: str, size: tuple[float, float] = A4, turned: int = 0) -> bytes:
+def build_pdf(*texts: str, size: tuple[float, float] = A4, rotation: int = 0) -> bytes:
     stream = BytesIO()
     canvas = Canvas(stream, pagesize=size, invariant=1)
     for text in texts:
-        canvas.setPageRotation(turned)
+        canvas.setPageRotation(rotation)
         canvas.drawString(50, 50, text)
         canvas.showPage()
     canvas.save()
     return stream.getvalue()
 
 
-def written(writer: pypdf.PdfWriter) -> bytes:
+def write_pdf(writer: pypdf.PdfWriter) -> bytes:
     stream = BytesIO()
     writer.write(stream)
     return stream.getvalue()
 
 
-def joined(*parts: bytes, stamps: tuple[str, ...] = (), marks=START, links=None):
+def join_pdfs(*parts: bytes, stamps: tuple[str, ...] = (), marks=START, links=None):
     sources = [parse_pdf(part) for part in parts]
     stream = BytesIO()
     total = sum(len(source.pages) for source in sources)
@@ -50,14 +50,14 @@ def joined(*parts: bytes, stamps: tuple[str, ...] = (), marks=START, links=None)
     return stream.getvalue()
 
 
-def texts(pdf: bytes) -> list[str]:
+def list_page_texts(pdf: bytes) -> list[str]:
     return [page.extract_text() for page in pypdf.PdfReader(BytesIO(pdf), strict=True).pages]
 
 
 def test_every_page_keeps_its_text_and_gets_number_and_stamp():
-    made = joined(drawn("Kallelse"), drawn("Ansökan", "Budget"), stamps=("", "Bilaga 3"))
+    pdf = join_pdfs(build_pdf("Kallelse"), build_pdf("Ansökan", "Budget"), stamps=("", "Bilaga 3"))
 
-    first, second, third = texts(made)
+    first, second, third = list_page_texts(pdf)
     assert "Kallelse" in first
     assert "1 (3)" in first
     assert "Bilaga" not in first
@@ -69,7 +69,9 @@ def test_every_page_keeps_its_text_and_gets_number_and_stamp():
 
 
 def test_the_same_parts_give_the_same_bytes():
-    assert joined(drawn("En"), drawn("Två")) == joined(drawn("En"), drawn("Två"))
+    assert join_pdfs(build_pdf("En"), build_pdf("Två")) == join_pdfs(
+        build_pdf("En"), build_pdf("Två")
+    )
 
 
 def test_bookmarks_of_two_levels_lead_to_their_pages():
@@ -78,7 +80,7 @@ def test_bookmarks_of_two_levels_lead_to_their_pages():
         Bookmark("6. Ansökan – åäö", 1, (Bookmark("Bilaga 1", 2),)),
         Bookmark("Slut", 3),
     )
-    reader = pypdf.PdfReader(BytesIO(joined(drawn("1", "2"), drawn("3"), marks=marks)))
+    reader = pypdf.PdfReader(BytesIO(join_pdfs(build_pdf("1", "2"), build_pdf("3"), marks=marks)))
 
     first, second, below, last = reader.outline
     titles = [first.title, second.title, below[0].title, last.title]
@@ -89,8 +91,10 @@ def test_bookmarks_of_two_levels_lead_to_their_pages():
 
 
 def test_a_line_of_the_contents_leads_to_its_page():
-    made = joined(drawn("Innehåll"), drawn("Bilaga"), links={0: [Link((50, 40, 200, 60), 2)]})
-    reader = pypdf.PdfReader(BytesIO(made))
+    pdf = join_pdfs(
+        build_pdf("Innehåll"), build_pdf("Bilaga"), links={0: [Link((50, 40, 200, 60), 2)]}
+    )
+    reader = pypdf.PdfReader(BytesIO(pdf))
 
     (link,) = reader.pages[0].annotations
     assert link.get_object()["/Dest"][0].get_object() == reader.pages[1]
@@ -100,9 +104,9 @@ def test_a_line_of_the_contents_leads_to_its_page():
 @pytest.mark.poppler
 @pytest.mark.parametrize("turned", [0, 90, 180, 270])
 @pytest.mark.parametrize("size", [A4, landscape(A4), (2384, 3370)])
-def test_turned_and_large_pages_are_stamped_in_the_corners_of_what_is_shown(turned, size, tmp_path):
-    made = joined(drawn("Karta", size=size, turned=turned), stamps=("Bilaga-1",))
-    (tmp_path / "a.pdf").write_bytes(made)
+def test_rotated_and_large_pages_are_stamped_in_their_visible_corners(turned, size, tmp_path):
+    pdf = join_pdfs(build_pdf("Karta", size=size, rotation=turned), stamps=("Bilaga-1",))
+    (tmp_path / "a.pdf").write_bytes(pdf)
     run = subprocess.run(
         ["pdftotext", "-bbox", tmp_path / "a.pdf", "-"], capture_output=True, text=True, check=True
     )
@@ -120,28 +124,28 @@ def test_turned_and_large_pages_are_stamped_in_the_corners_of_what_is_shown(turn
 
 
 def test_a_page_that_inherits_its_font_and_size_keeps_them():
-    writer = pypdf.PdfWriter(BytesIO(drawn("Ärvd text")))
+    writer = pypdf.PdfWriter(BytesIO(build_pdf("Ärvd text")))
     page = writer.pages[0]
     tree = page["/Parent"]
     for name in ("/Resources", "/MediaBox"):
         tree[NameObject(name)] = page.raw_get(name)
         del page[name]
 
-    (text,) = texts(joined(written(writer)))
+    (text,) = list_page_texts(join_pdfs(write_pdf(writer)))
     assert "Ärvd text" in text
 
 
-def test_a_glyph_or_field_may_be_named_as_what_is_left_out():
-    writer = pypdf.PdfWriter(BytesIO(drawn("Text")))
+def test_resource_named_like_a_stripped_key_is_kept():
+    writer = pypdf.PdfWriter(BytesIO(build_pdf("Text")))
     resources = writer.pages[0]["/Resources"]
     resources[NameObject("/XObject")] = DictionaryObject({NameObject("/B"): NameObject("/Kvar")})
 
-    reader = pypdf.PdfReader(BytesIO(joined(written(writer))))
+    reader = pypdf.PdfReader(BytesIO(join_pdfs(write_pdf(writer))))
     assert reader.pages[0]["/Resources"]["/XObject"]["/B"] == "/Kvar"
 
 
 def test_links_to_the_web_stay_and_scripts_go():
-    writer = pypdf.PdfWriter(BytesIO(drawn("Text")))
+    writer = pypdf.PdfWriter(BytesIO(build_pdf("Text")))
     actions = [("/URI", "https://alvbygden.example"), ("/JavaScript", "app.alert(1)")]
     notes = ArrayObject()
     for kind, value in actions:
@@ -154,7 +158,7 @@ def test_links_to_the_web_stay_and_scripts_go():
         notes.append(note)
     writer.pages[0][NameObject("/Annots")] = notes
 
-    reader = pypdf.PdfReader(BytesIO(joined(written(writer))))
+    reader = pypdf.PdfReader(BytesIO(join_pdfs(write_pdf(writer))))
     web, script = (note.get_object() for note in reader.pages[0].annotations)
     assert web["/A"]["/URI"] == "https://alvbygden.example"
     assert "/A" not in script
@@ -164,37 +168,37 @@ def test_an_empty_page_is_only_stamped():
     writer = pypdf.PdfWriter()
     writer.add_blank_page(300, 300)
 
-    assert texts(joined(written(writer))) == ["1 (1)"]
+    assert list_page_texts(join_pdfs(write_pdf(writer))) == ["1 (1)"]
 
 
-def test_a_file_that_is_only_protected_against_change_goes_along():
-    writer = pypdf.PdfWriter(BytesIO(drawn("Öppen text")))
+def test_pdf_with_only_an_owner_password_is_included():
+    writer = pypdf.PdfWriter(BytesIO(build_pdf("Öppen text")))
     writer.encrypt("", "hemligt", algorithm="RC4-128")
 
-    assert "Öppen text" in texts(joined(written(writer)))[0]
+    assert "Öppen text" in list_page_texts(join_pdfs(write_pdf(writer)))[0]
 
 
-def test_a_file_with_a_password_is_told_from_a_damaged_one():
-    writer = pypdf.PdfWriter(BytesIO(drawn("Hemlig")))
+def test_password_protected_pdf_is_distinguished_from_a_damaged_one():
+    writer = pypdf.PdfWriter(BytesIO(build_pdf("Hemlig")))
     writer.encrypt("hemligt", algorithm="RC4-128")
     with pytest.raises(Unreadable) as locked:
-        parse_pdf(written(writer))
+        parse_pdf(write_pdf(writer))
     assert locked.value.locked
 
-    for broken in (b"%PDF-1.4\n%%EOF\n", drawn("Text")[:300], b"", b"%PDF-1.7\n" + b"x" * 99):
+    for broken in (b"%PDF-1.4\n%%EOF\n", build_pdf("Text")[:300], b"", b"%PDF-1.7\n" + b"x" * 99):
         with pytest.raises(Unreadable) as damaged:
             parse_pdf(broken)
         assert not damaged.value.locked
 
 
-def test_a_file_without_pages_is_no_paper():
+def test_pdf_without_pages_is_unreadable():
     with pytest.raises(Unreadable):
-        parse_pdf(written(pypdf.PdfWriter()))
+        parse_pdf(write_pdf(pypdf.PdfWriter()))
 
 
 def test_fewer_pages_than_promised_is_a_mistake():
     joiner = Joiner(BytesIO(), total=2, about=ABOUT)
-    joiner.add(parse_pdf(drawn("En sida")))
+    joiner.add(parse_pdf(build_pdf("En sida")))
 
     with pytest.raises(ValueError, match="1 pages"):
         joiner.close(START)

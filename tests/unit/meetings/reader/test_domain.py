@@ -24,24 +24,24 @@ FACTS = {
 }
 
 
-def shown(**values):
+def build_digests(**values):
     return {"7": compute_digests(**{**FACTS, **values})}
 
 
 def test_nothing_is_said_the_first_time():
-    assert describe_changes_since_read(None, shown()) == {}
+    assert describe_changes_since_read(None, build_digests()) == {}
 
 
 def test_the_same_again_says_nothing():
-    assert describe_changes_since_read(shown(), shown()) == {}
+    assert describe_changes_since_read(build_digests(), build_digests()) == {}
 
 
 def test_an_item_that_was_not_there_is_new():
-    assert describe_changes_since_read({}, shown()) == {"7": "Nytt sedan du läste"}
+    assert describe_changes_since_read({}, build_digests()) == {"7": "Nytt sedan du läste"}
 
 
-def test_an_item_that_is_gone_is_not_told():
-    assert describe_changes_since_read(shown(), {}) == {}
+def test_removed_item_is_not_reported():
+    assert describe_changes_since_read(build_digests(), {}) == {}
 
 
 @pytest.mark.parametrize(
@@ -54,37 +54,41 @@ def test_an_item_that_is_gone_is_not_told():
         ("annexes", [("Underlag", "b" * 64)], "bilagorna"),
     ],
 )
-def test_each_part_is_told_by_its_word(part, value, word):
-    assert describe_changes_since_read(shown(), shown(**{part: value})) == {
+def test_each_changed_part_is_named(part, value, word):
+    assert describe_changes_since_read(build_digests(), build_digests(**{part: value})) == {
         "7": f"Ändrat sedan du läste: {word}"
     }
 
 
 def test_several_parts_make_one_sentence():
-    now = shown(heading="Val", text="Nytt.", annexes=[])
+    now = build_digests(heading="Val", text="Nytt.", annexes=[])
 
-    assert describe_changes_since_read(shown(), now) == {
+    assert describe_changes_since_read(build_digests(), now) == {
         "7": "Ändrat sedan du läste: rubriken, bakgrunden och bilagorna"
     }
 
 
 def test_a_part_that_was_not_known_when_it_was_read_counts_as_changed():
-    before = {"7": {"heading": shown()["7"]["heading"]}}
+    before = {"7": {"heading": build_digests()["7"]["heading"]}}
 
-    assert "bilagorna" in describe_changes_since_read(before, shown())["7"]
+    assert "bilagorna" in describe_changes_since_read(before, build_digests())["7"]
 
 
-def test_what_release_1_kept_of_a_background_is_no_change():
-    before = {part: value for part, value in shown()["7"].items() if part != "text"}
+def test_release_1_background_digest_does_not_count_as_a_change():
+    before = {part: value for part, value in build_digests()["7"].items() if part != "text"}
 
-    assert describe_changes_since_read({"7": before | {"background": "0" * 16}}, shown()) == {}
+    assert (
+        describe_changes_since_read({"7": before | {"background": "0" * 16}}, build_digests()) == {}
+    )
 
 
 @given(st.lists(st.text(), max_size=4), st.lists(st.text(), max_size=4))
-def test_two_proposals_are_the_same_only_when_every_clause_is(one, other):
-    said = describe_changes_since_read(shown(proposal=one), shown(proposal=other))
+def test_two_proposals_are_the_same_only_when_every_clause_is(proposal, other):
+    change_marks = describe_changes_since_read(
+        build_digests(proposal=proposal), build_digests(proposal=other)
+    )
 
-    assert bool(said) is (one != other)
+    assert bool(change_marks) is (proposal != other)
 
 
 def test_papers_are_kept_on_the_device_until_the_day_has_ended():

@@ -81,7 +81,7 @@ def test_the_text_of_a_paragraph_reads_as_people_read_it():
     assert extract_texts(58, {"rubrik": 7}) == {}
 
 
-def test_the_number_of_a_point_and_the_address_of_a_link_are_read_too():
+def test_paragraph_text_includes_list_numbers_and_link_urls():
     blocks = parse_prose("3. Se [webben](https://x.example)", marked=True)
     assert (
         extract_texts(58, {**ROW, "bakgrund": blocks})["Bakgrund"]
@@ -89,7 +89,7 @@ def test_the_number_of_a_point_and_the_address_of_a_link_are_read_too():
     )
 
 
-def test_only_what_reads_differently_has_another_mark():
+def test_only_changed_text_changes_the_fingerprint():
     before = compute_fingerprints(DATA)
 
     assert list_changed_places(before, DATA) == []
@@ -98,7 +98,7 @@ def test_only_what_reads_differently_has_another_mark():
     assert list_changed_places({}, DATA) == [FRONT, 58, 59]
 
 
-def test_what_has_changed_is_said_in_words():
+def test_changed_paragraphs_are_named():
     before = compute_fingerprints(DATA)
 
     assert describe_changed_places(before, DATA) == "inget har ändrats sedan dess"
@@ -109,12 +109,12 @@ def test_what_has_changed_is_said_in_words():
 
 
 def test_the_old_and_the_new_wording_are_marked_word_by_word():
-    found = diff_part(58, ROW, {**ROW, "beslut": ["anta en budget"], "bilagor": []})
+    diffs = diff_part(58, ROW, {**ROW, "beslut": ["anta en budget"], "bilagor": []})
 
-    assert [one.label for one in found] == ["Beslut", "Bilagor"]
-    assert [part.text for part in found[0].before if part.changed] == ["budgeten"]
-    assert [part.text for part in found[0].after if part.changed] == ["en budget"]
-    assert (found[1].after, found[1].before[0].changed) == ((), True)
+    assert [diff.label for diff in diffs] == ["Beslut", "Bilagor"]
+    assert [part.text for part in diffs[0].before if part.changed] == ["budgeten"]
+    assert [part.text for part in diffs[0].after if part.changed] == ["en budget"]
+    assert (diffs[1].after, diffs[1].before[0].changed) == ((), True)
     assert diff_part(58, ROW, ROW) == []
     assert len(diff_part(58, None, ROW)) == len(extract_texts(58, ROW))
 
@@ -144,16 +144,18 @@ def test_rule_k7_a_short_time_reminds_no_earlier_than_it_begins():
     assert latest_reminder_day(short, HELD + timedelta(days=1)) == HELD + timedelta(days=1)
 
 
-def waiting(email="bo@alvbygden.example", reminded_on=None):
+def build_waiting_signer(email="bo@alvbygden.example", reminded_on=None):
     return WaitingSigner(1, HELD, HELD, None, 2, "Bo Almqvist", email, reminded_on)
 
 
 def test_rule_k7_nobody_is_reminded_twice_for_the_same_day_or_without_an_address():
     first = DATES.remind_on
 
-    assert is_reminder_due(waiting(), DATES, first)
-    assert not is_reminder_due(waiting(reminded_on=first), DATES, first)
-    assert not is_reminder_due(waiting(reminded_on=first), DATES, first + timedelta(days=1))
-    assert is_reminder_due(waiting(reminded_on=first), DATES, DATES.last_day)
-    assert not is_reminder_due(waiting(email=""), DATES, first)
-    assert not is_reminder_due(waiting(), DATES, HELD)
+    assert is_reminder_due(build_waiting_signer(), DATES, first)
+    assert not is_reminder_due(build_waiting_signer(reminded_on=first), DATES, first)
+    assert not is_reminder_due(
+        build_waiting_signer(reminded_on=first), DATES, first + timedelta(days=1)
+    )
+    assert is_reminder_due(build_waiting_signer(reminded_on=first), DATES, DATES.last_day)
+    assert not is_reminder_due(build_waiting_signer(email=""), DATES, first)
+    assert not is_reminder_due(build_waiting_signer(), DATES, HELD)

@@ -17,22 +17,22 @@ trust = "trust.pem"
 """
 
 
-def settings(path):
+def build_settings(path):
     return Settings("sqlite://", "x" * 40, Path("files"), signing_file=path, signing_token="t")
 
 
 def test_without_a_file_nothing_outside_is_offered():
-    assert not load_signing_config(settings(None)).offered.asks_outside
+    assert not load_signing_config(build_settings(None)).offered.asks_outside
 
 
-def test_files_lie_beside_the_settings(tmp_path):
+def test_paths_are_relative_to_the_settings_file(tmp_path):
     (tmp_path / "signing.toml").write_text(UPLOAD)
     (tmp_path / "trust.pem").write_text("")
 
-    found = load_signing_config(settings(tmp_path / "signing.toml"))
+    configuration = load_signing_config(build_settings(tmp_path / "signing.toml"))
 
-    assert found.offered.upload.trust == str(tmp_path / "trust.pem")
-    assert found.token == "t"
+    assert configuration.offered.upload.trust == str(tmp_path / "trust.pem")
+    assert configuration.token == "t"
 
 
 @pytest.mark.parametrize(
@@ -44,10 +44,10 @@ def test_files_lie_beside_the_settings(tmp_path):
         (None, "går inte att läsa som TOML"),
     ],
 )
-def test_what_is_wrong_with_the_file_is_named(tmp_path, text, words):
+def test_invalid_settings_file_raises_a_specific_error(tmp_path, text, words):
     path = tmp_path / "signing.toml"
     if text is not None:
         path.write_text(text)
 
     with pytest.raises(SettingsError, match=words):
-        load_signing_config(settings(path))
+        load_signing_config(build_settings(path))

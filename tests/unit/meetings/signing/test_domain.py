@@ -52,25 +52,27 @@ def test_rule_att_a_certificate_is_about_the_person_whom_the_minutes_name(name, 
     assert matches_certified_name(name, certified) is same
 
 
-def test_a_signature_is_told_by_what_it_is():
+def test_signature_description_depends_on_its_method():
     at = datetime(2016, 11, 21, 13, 2, tzinfo=UTC)
 
-    def told(method, assurance=""):
+    def describe(method, assurance=""):
         day = date(2016, 11, 21)
-        given = Attestation(method=method, assurance=assurance, attested_on=day, registered_at=at)
-        return describe_signature(given)
+        attestation = Attestation(
+            method=method, assurance=assurance, attested_on=day, registered_at=at
+        )
+        return describe_signature(attestation)
 
-    assert told(AttestationMethod.IN_TOOL, "password_totp") == (
+    assert describe(AttestationMethod.IN_TOOL, "password_totp") == (
         "Justerat i Klubba 2016-11-21 kl. 14.02, med lösenord och engångskod"
     )
-    assert told(AttestationMethod.IN_TOOL) == "Justerat i Klubba 2016-11-21 kl. 14.02"
-    assert told(AttestationMethod.ON_PAPER) == "Undertecknat på papper 2016-11-21"
-    assert told(AttestationMethod.REMOTE, "certificate") == (
+    assert describe(AttestationMethod.IN_TOOL) == "Justerat i Klubba 2016-11-21 kl. 14.02"
+    assert describe(AttestationMethod.ON_PAPER) == "Undertecknat på papper 2016-11-21"
+    assert describe(AttestationMethod.REMOTE, "certificate") == (
         "Undertecknat hos en e-underskriftstjänst 2016-11-21"
     )
 
 
-def test_every_way_is_called_something_and_only_services_are_called_signatures():
+def test_every_method_has_a_label_and_in_tool_is_not_called_a_signature():
     assert METHOD_WORDS.keys() == METHOD_EXPLAINED.keys() == set(AttestationMethod)
     in_tool = METHOD_WORDS[AttestationMethod.IN_TOOL] + METHOD_EXPLAINED[AttestationMethod.IN_TOOL]
     assert "Undertecknat" not in in_tool
@@ -82,29 +84,33 @@ def test_initials_and_the_groups_of_a_checksum():
     assert sha256_groups("0123456789abcdef") == ["01234567", "89abcdef"]
 
 
-def test_a_service_is_asked_more_seldom_the_longer_it_is_silent():
+def test_polling_backs_off_from_a_minute_to_an_hour():
     pauses = [retry_delay(tries) for tries in range(9)]
     assert pauses[0] == timedelta(minutes=1)
     assert pauses == sorted(pauses)
     assert pauses[-1] == timedelta(hours=1)
 
 
-HERE = [AttestationMethod.IN_TOOL, AttestationMethod.ON_PAPER, AttestationMethod.UPLOADED]
+DEFAULT_METHODS = [
+    AttestationMethod.IN_TOOL,
+    AttestationMethod.ON_PAPER,
+    AttestationMethod.UPLOADED,
+]
 
 
-def test_without_settings_everything_is_offered_that_needs_no_described_service():
-    for found in (
+def test_without_settings_all_methods_needing_no_service_are_offered():
+    for offered in (
         SigningOptions(),
         parse_signing_options({}),
-        parse_signing_options({"methods": HERE}),
+        parse_signing_options({"methods": DEFAULT_METHODS}),
     ):
-        assert found.methods == tuple(HERE)
-        assert found.faults == ()
-        assert "remote" not in found
-        assert not found.asks_outside
+        assert offered.methods == tuple(DEFAULT_METHODS)
+        assert offered.faults == ()
+        assert "remote" not in offered
+        assert not offered.asks_outside
 
 
-def test_a_service_that_is_described_is_offered_unless_left_out():
+def test_configured_service_is_offered_unless_excluded():
     both = parse_signing_options({"remote": REMOTE, "uploaded": UPLOAD})
     paper = parse_signing_options({"methods": ["on_paper"], "remote": REMOTE})
 
@@ -125,11 +131,11 @@ def test_a_service_that_is_described_is_offered_unless_left_out():
         ({"methods": ["uploaded"], "uploaded": {**UPLOAD, "trust": 3}}, "[uploaded] saknar"),
     ],
 )
-def test_what_is_wrong_with_the_settings_is_named(table, words):
+def test_invalid_settings_are_reported(table, words):
     assert words in "; ".join(parse_signing_options(table).faults)
 
 
-def test_nothing_goes_in_the_clear_but_to_the_machine_itself():
+def test_plain_http_is_allowed_for_localhost():
     near = {**UPLOAD, "address": "http://127.0.0.1:8099/api"}
     assert parse_signing_options({"uploaded": near}).faults == ()
 
@@ -149,7 +155,7 @@ GOOD = SignatureCheck(
         ({"name": "Eva Ask"}, "signing.other_person"),
     ],
 )
-def test_rule_att_what_is_wrong_with_a_signature_is_named(wrong, code):
+def test_rule_att_each_signature_fault_has_its_own_error(wrong, code):
     from dataclasses import replace
 
     require_valid_signature(GOOD, expected_name="Bo Almqvist", service="Legitjänsten")

@@ -21,21 +21,21 @@ SEAL = SignatureCheck(
 )
 
 
-def test_what_was_sent_and_is_whole_is_confirmed_and_what_is_added_is_to_be_read():
-    found = assess_returned_file(
+def test_unchanged_pages_are_confirmed_and_additions_are_flagged():
+    report = assess_returned_file(
         [Page(1, ("Verifikat", "0912"), True), Page(2, ("Verifikat", "0912"), True), Page(3)],
         ["Undertecknat av Bo Erik Almqvist med e-legitimation"],
         [SEAL],
         PEOPLE,
     )
 
-    assert found.named == (1,)
-    assert found.confirmed == (
+    assert report.named == (1,)
+    assert report.confirmed == (
         "Sidorna 1–3 har samma text och utseende som i den fil som låstes.",
         "Filen är förseglad av Underskrift AB och har inte ändrats sedan dess.",
         "Bo Almqvist är namngiven i det som är tillagt.",
     )
-    assert found.look == (
+    assert report.look == (
         "På sidorna 1–2 står också: ”Verifikat 0912”",
         "Sidan 4 är tillagd. Där står: ”Undertecknat av Bo Erik Almqvist med e-legitimation”",
         "Maj Lindell är inte namngiven i det som är tillagt.",
@@ -58,5 +58,5 @@ def test_a_broken_or_missing_seal_and_a_drawing_are_to_be_looked_at():
     ("numbers", "words"),
     [([4], "sidan 4"), ([1, 2, 3, 5], "sidorna 1–3 och 5"), ([1, 3, 5], "sidorna 1, 3 och 5")],
 )
-def test_pages_are_told_in_words(numbers, words):
+def test_page_numbers_are_formatted_as_ranges(numbers, words):
     assert format_page_numbers(numbers) == words

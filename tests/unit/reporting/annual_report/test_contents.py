@@ -184,10 +184,13 @@ def test_goals_and_amounts_stand_on_the_initiatives_page_and_not_in_the_overview
     amounts = table("amounts-1", "Medel", 5)
     pages = initiatives.build_pages([FACTS], computed, {}, {1: amounts})
 
-    overview, own = initiatives.build_annex("Insatserna", computed, pages)
+    overview, initiative_chapter = initiatives.build_annex("Insatserna", computed, pages)
 
-    assert (overview.parts, own.parts[-2:]) == ((computed[0],), (computed[1], amounts))
-    assert own.starts_page
+    assert (overview.parts, initiative_chapter.parts[-2:]) == (
+        (computed[0],),
+        (computed[1], amounts),
+    )
+    assert initiative_chapter.starts_page
     assert not initiatives.build_annex("Insatserna", [], pages)[1].starts_page
 
 
@@ -294,7 +297,7 @@ def test_what_is_no_usable_picture_is_refused_with_the_reason(content, reason):
         clean_picture(content)
 
 
-def test_a_reference_to_a_note_is_told_what_that_number_is_today():
+def test_note_reference_is_described_with_its_current_title():
     printed = [
         Table("note_3", "Not 6. Kortfristiga fordringar", ("",), ()),
         Caption("Not 7. Leasing"),

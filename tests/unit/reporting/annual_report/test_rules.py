@@ -39,23 +39,25 @@ TABLE = Table("t", "Resultat", ("", "2024"), (Row("r", "Rad", (Cell("1", 100, Un
 
 
 def test_rule_f22_those_who_decided_and_still_sit_are_awaited():
-    left, stays, new = (Signatory(n, f"Namn {n}", "ledamot") for n in range(3))
+    former_member, stays, new = (Signatory(n, f"Namn {n}", "ledamot") for n in range(3))
     assert domain.list_awaited_signers(
-        [left, stays], [stays, new], answered_ids=[], signature_count=0
+        [former_member, stays], [stays, new], answered_ids=[], signature_count=0
     ) == [stays]
     assert (
         domain.list_awaited_signers(
-            [left, stays], [stays, new], answered_ids=[1], signature_count=1
+            [former_member, stays], [stays, new], answered_ids=[1], signature_count=1
         )
         == []
     )
-    assert domain.list_awaited_signers([left], [new], answered_ids=[], signature_count=0) == [new]
+    assert domain.list_awaited_signers(
+        [former_member], [new], answered_ids=[], signature_count=0
+    ) == [new]
 
 
 def test_fields_are_filled_however_they_are_typed():
     text = "{{resultat}}, {{ Eget Kapital }}, {{intäkter}} och {{okänt}}"
     assert prose.fill_fields(text, FIELDS) == "423 486 kr, 9 kr, {{intäkter}} och {{okänt}}"
-    assert [one.text for one in prose.check_prose(f"{text} {{{{resultat}}", FIELDS)] == [
+    assert [remark.text for remark in prose.check_prose(f"{text} {{{{resultat}}", FIELDS)] == [
         "Fältet {{okänt}} finns inte. Välj ett fält ur listan.",
         "Det finns inget värde för {{intäkter}} ännu.",
         "”{{resultat}” är inget helt fält. Ett fält har två klamrar på varje sida.",
@@ -78,47 +80,49 @@ def test_days_and_counts_are_no_typed_figures_and_many_are_cut_short():
 
 def draft(*sections: DraftSection, **computed) -> Draft:
     exhibits = dict.fromkeys(("income_statement", "balance_sheet", "notes"), (TABLE,))
-    made = Statements(PaperKind.ANNUAL, 2024, **{"exhibits": exhibits, "fields": FIELDS} | computed)
-    return Draft(sections, made, None, {}, {})
+    computed_statements = Statements(
+        PaperKind.ANNUAL, 2024, **{"exhibits": exhibits, "fields": FIELDS} | computed
+    )
+    return Draft(sections, computed_statements, None, {}, {})
 
 
 def test_a_heading_over_nothing_is_left_out():
-    made = draft(
+    document = draft(
         DraftSection(1, "foreword", "Förord", 1),
         DraftSection(2, "administration", "Berättelse", 1),
         DraftSection(3, "balance", "Tom", 2),
         DraftSection(4, "", "Egen", 2, "{{resultat}}"),
     )
-    assert made.chapters == (Chapter("Berättelse"), Chapter("Egen", ("423 486 kr",), 2))
-    assert made.numbers == {2: "1", 4: "1.1"}
-    assert replace(made, sections=made.sections[3:]).chapters[0].level == 1
+    assert document.chapters == (Chapter("Berättelse"), Chapter("Egen", ("423 486 kr",), 2))
+    assert document.numbers == {2: "1", 4: "1.1"}
+    assert replace(document, sections=document.sections[3:]).chapters[0].level == 1
 
 
 def test_rule_add_a_failed_check_stops_until_it_is_explained_after_the_notes():
     sections = DraftSection(1, "notes", "Noter", 1), DraftSection(2, "", "Sist", 1, "Text")
-    made = draft(*sections, faults=(FailedCheck("k", "ADD", "Summan är 2 och 3.", stops=True),))
-    assert [(one.text, one.stops) for one in made.flaws] == [("Summan är 2 och 3.", True)]
-    explained = replace(made, explanations={"k": "Det är 1 kr.", "gone": "Gammal."})
+    document = draft(*sections, faults=(FailedCheck("k", "ADD", "Summan är 2 och 3.", stops=True),))
+    assert [(flaw.text, flaw.stops) for flaw in document.flaws] == [("Summan är 2 och 3.", True)]
+    explained = replace(document, explanations={"k": "Det är 1 kr.", "gone": "Gammal."})
     assert explained.flaws == []
     assert explained.chapters[1] == Chapter(
         outline.EXPLANATIONS_HEADING, ("Summan är 2 och 3. Det är 1 kr.",), 2
     )
-    assert replace(made, explanations={"k": "{{fel}}"}).flaws[0].stops
+    assert replace(document, explanations={"k": "{{fel}}"}).flaws[0].stops
 
 
-def test_no_note_stands_in_for_the_books():
-    made = draft(exhibits={}, lacks=(MissingInput("Bokföringen saknas.", "/bokforing"),))
-    explained = replace(made, explanations={"lack:Bokföringen saknas.": "Den kommer."})
-    assert [(one.stops, one.href) for one in explained.flaws] == [(True, "/bokforing")]
+def test_missing_books_cannot_be_explained_away():
+    document = draft(exhibits={}, lacks=(MissingInput("Bokföringen saknas.", "/bokforing"),))
+    explained = replace(document, explanations={"lack:Bokföringen saknas.": "Den kommer."})
+    assert [(flaw.stops, flaw.href) for flaw in explained.flaws] == [(True, "/bokforing")]
     assert draft(exhibits={}).flaws[0].text == "Resultaträkning går inte att räkna fram."
 
 
-def test_an_empty_annex_is_told_of():
-    made = replace(
+def test_empty_annex_gives_warning():
+    document = replace(
         draft(), annexes={AnnexKind.SOCIAL: (), AnnexKind.SCORECARD: (Chapter("Styrkort"),)}
     )
-    assert [one.stops for one in made.flaws] == [False]
-    assert made.annexed == (Chapter("Styrkort"),)
+    assert [flaw.stops for flaw in document.flaws] == [False]
+    assert document.annexed == (Chapter("Styrkort"),)
 
 
 def test_a_section_is_not_moved_past_an_end():
@@ -158,6 +162,6 @@ def test_a_unit_after_a_field_is_printed_once_and_single_braces_are_pointed_out(
 
 
 def test_a_whole_that_the_field_names_already_is_pointed_out():
-    known = {**FIELDS, "andel": ProseField("andel", "", "90 % av kostnaderna")}
-    (remark,) = prose.check_prose("{{andel}} av allt och {{resultat}} av det", known)
+    known_fields = {**FIELDS, "andel": ProseField("andel", "", "90 % av kostnaderna")}
+    (remark,) = prose.check_prose("{{andel}} av allt och {{resultat}} av det", known_fields)
     assert ("blir ”90 % av kostnaderna”" in remark.text, remark.stops) == (True, False)

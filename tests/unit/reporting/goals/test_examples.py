@@ -48,7 +48,7 @@ def test_the_parties_and_spans_of_time_are_not():
 
 
 @pytest.mark.parametrize(
-    ("role", "person", "state", "asks_chair", "reads", "told"),
+    ("role", "person", "state", "asks_chair", "reads", "task_prefix"),
     [
         (Role.ADMINISTRATOR, 2, "asked", False, True, "Läs"),
         (Role.DIRECTOR, 1, "asked", False, True, ""),
@@ -61,9 +61,12 @@ def test_the_parties_and_spans_of_time_are_not():
     ],
 )
 def test_rule_anon_only_the_office_and_who_is_asked_read(
-    role, person, state, asks_chair, reads, told
+    role, person, state, asks_chair, reads, task_prefix
 ):
     actor = Actor(person, person, "Någon", frozenset({(role, None)}))
     access = Access(ExampleState(state), {1}, asks_chair)
 
-    assert (actor.may(READ_EXAMPLE, access), describe_task(actor, access)[:3]) == (reads, told)
+    assert (actor.may(READ_EXAMPLE, access), describe_task(actor, access)[:3]) == (
+        reads,
+        task_prefix,
+    )

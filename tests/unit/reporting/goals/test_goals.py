@@ -20,7 +20,7 @@ from app.reporting.goals.domain.participants import aggregate_participants
 LEAST, MOST = Bound.AT_LEAST, Bound.AT_MOST
 
 
-def judged(measure, target, result="", bound=LEAST, comment="", **readings):
+def judge_goal(measure, target, result="", bound=LEAST, comment="", **readings):
     aim = goals.build_aim("Målet", YARDSTICKS[measure], bound, target)
     return goals.judge_goal(replace(aim, result=result, comment=comment), readings, 5)
 
@@ -29,9 +29,9 @@ def plain(text):
     return text.replace("\xa0", " ")
 
 
-def refusal(act, *args, **given):
+def get_error_code(act, *args, **kwargs):
     with pytest.raises(DomainError) as caught:
-        act(*args, **given)
+        act(*args, **kwargs)
     return caught.value.code
 
 
@@ -65,7 +65,7 @@ GOALS_2024 = {
 
 @pytest.mark.parametrize("printed", GOALS_2024)
 def test_the_goals_of_2024_are_counted_as_they_were_printed(printed):
-    assert chapters.summarize_goals([judged(*one) for one in GOALS_2024[printed]]).startswith(
+    assert chapters.summarize_goals([judge_goal(*goal) for goal in GOALS_2024[printed]]).startswith(
         printed
     )
 
@@ -83,14 +83,14 @@ def test_the_goals_of_2024_are_counted_as_they_were_printed(printed):
     ],
 )
 def test_a_result_is_held_against_its_target_as_both_are_printed(goal, verdict):
-    assert judged(*goal).verdict is verdict
+    assert judge_goal(*goal).verdict is verdict
 
 
 def test_a_part_of_a_year_is_not_judged():
-    found = judged("new", 100, new=Reading("25", 25, early=True))
+    outcome = judge_goal("new", 100, new=Reading("25", 25, early=True))
 
-    assert (found.result, chapters.verdict_cell(found).text) == ("Hittills: 25", "Inte bedömt")
-    assert chapters.summarize_goals([found]) == "Inget mål är bedömt."
+    assert (outcome.result, chapters.verdict_cell(outcome).text) == ("Hittills: 25", "Inte bedömt")
+    assert chapters.summarize_goals([outcome]) == "Inget mål är bedömt."
 
 
 @pytest.mark.parametrize(
@@ -108,7 +108,7 @@ def test_a_part_of_a_year_is_not_judged():
     ],
 )
 def test_rule_share_a_typed_result_has_part_and_whole(measure, result, code):
-    assert refusal(judged, measure, 50, result) == code
+    assert get_error_code(judge_goal, measure, 50, result) == code
 
 
 @pytest.mark.parametrize(
@@ -122,7 +122,7 @@ def test_rule_share_a_typed_result_has_part_and_whole(measure, result, code):
 def test_prose_neither_contradicts_its_own_numbers_nor_names_a_person(text, code):
     require_valid_texts(text="74 % (77/104), 28 av 92 (30 procent) och 1 200 av 2 400 (50 %).")
 
-    assert refusal(require_valid_texts, text=text) == code
+    assert get_error_code(require_valid_texts, text=text) == code
 
 
 @pytest.mark.parametrize(
@@ -130,47 +130,52 @@ def test_prose_neither_contradicts_its_own_numbers_nor_names_a_person(text, code
     [(None, "social.no_target"), (-1, "social.no_target"), (101, "social.over_hundred")],
 )
 def test_a_target_suits_its_measure(target, code):
-    assert refusal(judged, "work", target) == code
+    assert get_error_code(judge_goal, "work", target) == code
 
 
 @pytest.mark.parametrize(
-    ("typed", "shown", "verdict"),
+    ("typed", "expected", "verdict"),
     [
         ("59 av 60 svarande", "Fler än 55 av 60 svarande", GoalVerdict.REACHED),  # 2020: the one
         ("2 av 18 avslutade", "Färre än 5 av 18 avslutade", GoalVerdict.MISSED),
         ("1 av 1 avslutade", "För få för att redovisas", GoalVerdict.OPEN),
     ],
 )
-def test_rule_small_a_result_tells_of_no_single_person(typed, shown, verdict):
-    found = judged("persons", 50, typed)
+def test_rule_small_a_result_tells_of_no_single_person(typed, expected, verdict):
+    outcome = judge_goal("persons", 50, typed)
 
-    assert (found.result, found.value, found.whole, found.verdict) == (shown, None, None, verdict)
+    assert (outcome.result, outcome.value, outcome.whole, outcome.verdict) == (
+        expected,
+        None,
+        None,
+        verdict,
+    )
 
 
 def test_rule_goal_what_is_missed_or_unjudged_needs_a_comment():
-    assert "inte är uppnått" in goals.describe_missing_input(judged("yes", None, "Nej"))
-    assert "behöver ett resultat" in goals.describe_missing_input(judged("yes", None))
-    assert not goals.describe_missing_input(judged("yes", None, "Nej", comment="Flyttat."))
-    assert not goals.describe_missing_input(judged("persons", 50, "1 av 2 svarande"))
+    assert "inte är uppnått" in goals.describe_missing_input(judge_goal("yes", None, "Nej"))
+    assert "behöver ett resultat" in goals.describe_missing_input(judge_goal("yes", None))
+    assert not goals.describe_missing_input(judge_goal("yes", None, "Nej", comment="Flyttat."))
+    assert not goals.describe_missing_input(judge_goal("persons", 50, "1 av 2 svarande"))
 
 
 def test_the_scorecard_has_a_word_and_a_shape_for_each_goal_and_says_why():
-    found = (
-        judged("yes", None, "Ja", comment="Bra."),
-        judged("number", 4, "3", comment="Flyttat."),
+    outcomes = (
+        judge_goal("yes", None, "Ja", comment="Bra."),
+        judge_goal("number", 4, "3", comment="Flyttat."),
     )
 
     (chapter,) = chapters.build_scorecard(
-        [Area("Tomt", "", ()), Area("Samverkan", "", found)], 2024
+        [Area("Tomt", "", ()), Area("Samverkan", "", outcomes)], 2024
     )
 
-    said, table, why = chapter.parts
-    assert said == "1 av 2 mål är uppnått."
+    summary, table, comments = chapter.parts
+    assert summary == "1 av 2 mål är uppnått."
     assert [(row.cells[-1].text, row.cells[-1].mark) for row in table.rows[1:]] == [
         ("Uppnått", "done"),
         ("Inte uppnått", "rejected"),
     ]
-    assert why == "- **Målet:** Flyttat."
+    assert comments == "- **Målet:** Flyttat."
 
 
 # The eleven measures of 2020. Staff, board and steering groups are printed in per cent only.
@@ -189,12 +194,14 @@ MEASURES_2020 = [
 
 
 def test_rule_even_the_gender_index_of_2020_is_91():
-    found = [gender.compare_genders("Mått", source, pair, 5) for source, pair in MEASURES_2020]
+    comparisons = [
+        gender.compare_genders("Mått", source, pair, 5) for source, pair in MEASURES_2020
+    ]
 
-    assert gender.compute_index(found) == Reading("91 (10 av 11 mått)", 91)
-    assert [n for n, one in enumerate(found) if not one.even] == [1]
-    assert plain(found[0].women) == "415 av 914 personer (45 %)"
-    assert found[9].women == "Fler än 39 av 44 svarande"  # 43 of 44 tells of one woman
+    assert gender.compute_index(comparisons) == Reading("91 (10 av 11 mått)", 91)
+    assert [n for n, comparison in enumerate(comparisons) if not comparison.even] == [1]
+    assert plain(comparisons[0].women) == "415 av 914 personer (45 %)"
+    assert comparisons[9].women == "Fler än 39 av 44 svarande"  # 43 of 44 tells of one woman
 
 
 @pytest.mark.parametrize(
@@ -217,11 +224,11 @@ def test_rule_even_the_gender_index_of_2020_is_91():
     ],
 )
 def test_rule_even_at_its_limits(source, pair, women, even):
-    found = gender.compare_genders("Mått", source, pair, 5)
+    comparison = gender.compare_genders("Mått", source, pair, 5)
 
-    assert (plain(found.women), found.even) == (women, even)
-    assert bool(gender.build_gender_table([found]).remark) is (even is None)
-    assert (gender.compute_index([found]).value is None) is (even is None)
+    assert (plain(comparison.women), comparison.even) == (women, even)
+    assert bool(gender.build_gender_table([comparison]).remark) is (even is None)
+    assert (gender.compute_index([comparison]).value is None) is (even is None)
 
 
 def test_typed_gender_numbers_are_whole():
@@ -233,9 +240,9 @@ def test_typed_gender_numbers_are_whole():
         is gender.parse_entered_pair("seats", {})
         is None
     )
-    assert refusal(gender.parse_entered_pair, "difference", both) == "social.no_counts"
+    assert get_error_code(gender.parse_entered_pair, "difference", both) == "social.no_counts"
     assert (
-        refusal(gender.parse_entered_pair, "difference", both | {"men_whole": 1})
+        get_error_code(gender.parse_entered_pair, "difference", both | {"men_whole": 1})
         == "social.over_whole"
     )
 
@@ -254,45 +261,47 @@ YEAR_2020 = {
 }
 
 
-def year_of(platforms, least):
+def build_participant_tables(platforms, least):
     def counts(rows):
         for column, whom in enumerate((Gender.WOMEN, Gender.MEN)):
-            every, new, *ended = (row[column] for row in rows)
-            said = [(Measure.CARRIED, every - new, ""), (Measure.NEW, new, "")]
-            said += [(Measure.ENDED, n, key) for key, n in zip(REASONS, ended, strict=True)]
-            for measure, n, key in said:
+            total, new, *ended = (row[column] for row in rows)
+            measures = [(Measure.CARRIED, total - new, ""), (Measure.NEW, new, "")]
+            measures += [(Measure.ENDED, n, key) for key, n in zip(REASONS, ended, strict=True)]
+            for measure, n, key in measures:
                 yield FigureCount(measure, date(2020, 1, 1), date(2020, 12, 31), n, whom, key)
 
     reported = {n: list(counts(rows)) for n, rows in enumerate(platforms.values())}
-    found = aggregate_participants(
+    year_participants = aggregate_participants(
         reported, merge_with_default_choices([]), year=2020, min_group_size=least
     )
-    tables = found.tables(dict(enumerate(platforms)))
-    return found, {row.label: [c.text for c in row.cells] for one in tables for row in one.rows}
+    tables = year_participants.tables(dict(enumerate(platforms)))
+    return year_participants, {
+        row.label: [c.text for c in row.cells] for table in tables for row in table.rows
+    }
 
 
 def test_the_tables_of_2020_add_up_since_no_total_is_typed():
-    found, rows = year_of(YEAR_2020, 5)
+    year_participants, rows = build_participant_tables(YEAR_2020, 5)
 
     assert rows["Deltagare under året"] == ["415", "499", "914"]
     assert rows["varav nya"] == ["150", "177", "327"]
     assert rows["Avslutade"] == ["99", "111", "210"]
     assert rows["varav annat"] == ["13", "18", "31"]  # the platforms' printed totals give 36
-    assert plain(found.readings()["lasting"].words) == "150 av 210 avslutade (71 %)"
-    assert found.pair("studies") == Pair(18, 16)
-    _, alone = year_of({"Ungdomstorget": YEAR_2020["Ungdomstorget"]}, 0)
+    assert plain(year_participants.readings()["lasting"].words) == "150 av 210 avslutade (71 %)"
+    assert year_participants.pair("studies") == Pair(18, 16)
+    _, alone = build_participant_tables({"Ungdomstorget": YEAR_2020["Ungdomstorget"]}, 0)
     assert alone["varav annat"] == ["3", "1", "4"]  # printed as 3, 1 and 9
     assert alone["Avslutade"] == ["36", "20", "56"]
 
 
-def test_rule_small_the_one_woman_who_ended_in_bjurholm_is_not_told_of():
-    _, rows = year_of(YEAR_2020, 5)
-    found, alone = year_of({"Bjurholm": YEAR_2020["Bjurholm"]}, 5)
+def test_rule_small_single_woman_who_ended_in_bjurholm_is_hidden():
+    _, rows = build_participant_tables(YEAR_2020, 5)
+    year_participants, alone = build_participant_tables({"Bjurholm": YEAR_2020["Bjurholm"]}, 5)
 
     assert rows["Bjurholm"][3:] == alone["Bjurholm"][3:] == ["dolt", "dolt"]
     assert alone["Avslutade"][0] == "dolt"
     assert "varav till arbete" not in alone
-    assert found.readings()["work"] == goals.TOO_FEW
+    assert year_participants.readings()["work"] == goals.TOO_FEW
 
 
 _ENDED = st.lists(st.tuples(st.integers(0, 9), st.integers(0, 9)), min_size=5, max_size=5)
@@ -300,7 +309,7 @@ _ENDED = st.lists(st.tuples(st.integers(0, 9), st.integers(0, 9)), min_size=5, m
 
 @given(_ENDED)
 def test_rule_small_no_row_lets_a_hidden_number_be_worked_out(ended):
-    _, rows = year_of({"Insats": [(60, 60), (30, 30), *ended]}, 5)
+    _, rows = build_participant_tables({"Insats": [(60, 60), (30, 30), *ended]}, 5)
 
     for label, cells in rows.items():
         assert not {"1", "2", "3", "4"} & set(cells)

@@ -36,9 +36,9 @@ WIDE = f"""\
 "2582 Boden","kvinnor","20-64 år",1100,..,7400,7410,14.9
 """
 LONG = f'"region";"kön";"månad";"tabellinnehåll";"{TITLE}"\n' + "".join(
-    f'"{region}";"{"män" if whom is Gender.MEN else "kvinnor"}";"2020M0{month}";"{what}";{n}\n'
+    f'"{region}";"{"män" if whom is Gender.MEN else "kvinnor"}";"2020M0{month}";"{measure}";{n}\n'
     for (region, whom, _, month), numbers in FIGURES.items()
-    for what, n in zip((SUM, "Folkmängd"), numbers, strict=True)
+    for measure, n in zip((SUM, "Folkmängd"), numbers, strict=True)
 )
 SHEET = [
     [TITLE],
@@ -92,10 +92,10 @@ LAYOUTS = {
 
 @pytest.mark.parametrize("layout", LAYOUTS)
 def test_every_layout_gives_the_same_figures(layout):
-    found = parse_scb_file(LAYOUTS[layout], OURS)
+    parsed = parse_scb_file(LAYOUTS[layout], OURS)
 
-    assert found.figures == FIGURES
-    assert found.remarks[-1] == "Piteå kommun finns inte i filen."
+    assert parsed.figures == FIGURES
+    assert parsed.remarks[-1] == "Piteå kommun finns inte i filen."
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)
@@ -119,9 +119,9 @@ def test_ten_years_side_by_side_in_a_workbook_are_all_read():
     months = [f"{year}M{month:02}" for year in range(2014, 2024) for month in range(1, 13)]
     heads = [["", SUM, *[""] * 119, "Folkmängd"], ["", *months, *months]]
 
-    found = parse_scb_file(workbook([*heads, ["Boden", *[2000] * 120, *[15000] * 120]]), OURS)
+    parsed = parse_scb_file(workbook([*heads, ["Boden", *[2000] * 120, *[15000] * 120]]), OURS)
 
-    assert list(found.figures.values()) == [(2000, 15000)] * 120
+    assert list(parsed.figures.values()) == [(2000, 15000)] * 120
 
 
 def test_the_six_benefits_are_added_when_their_sum_was_not_chosen():
@@ -140,13 +140,13 @@ MANY = f"region;månad;{SUM};Folkmängd\n" + "".join(f"By{'a' * n};2020M01;1;9\n
 
 
 def test_of_the_whole_country_only_the_members_are_kept():
-    found = parse_scb_file(f"{MANY}Boden;2020M01;2;9\n".encode(), OURS)
+    parsed = parse_scb_file(f"{MANY}Boden;2020M01;2;9\n".encode(), OURS)
 
-    assert [key[0] for key in found.figures] == ["Boden"]
+    assert [key[0] for key in parsed.figures] == ["Boden"]
 
 
 @pytest.mark.parametrize(
-    ("text", "code", "said"),
+    ("text", "code", "detail"),
     [
         (WIDE.replace("Folkmängd", "Sjukpenning"), "lacks", "Folkmängd"),
         (WIDE.replace(SUM, "Sjukpenning"), "lacks", SUM),
@@ -164,12 +164,12 @@ def test_of_the_whole_country_only_the_members_are_kept():
     ],
     ids=lambda value: value[:12],
 )
-def test_a_refusal_names_its_cause(text, code, said):
+def test_a_refusal_names_its_cause(text, code, detail):
     with pytest.raises(DomainError) as caught:
         parse_scb_file(text.encode(), OURS)
 
     assert caught.value.code == f"equivalents.{code}"
-    assert said in str(caught.value.details)
+    assert detail in str(caught.value.details)
 
 
 def test_half_a_year_is_compared_with_the_same_months_and_kommuner_are_weighed():
@@ -209,18 +209,18 @@ def test_names_in_steps_with_a_row_each():
     )
     text += f";kvinnor\n;;20-64 år\n;;;{SUM};1100\n;;;Folkmängd;7400\n\nKälla: SCB\n"
 
-    found = parse_scb_file(text.encode(), OURS).figures
+    figures = parse_scb_file(text.encode(), OURS).figures
 
-    assert found == {key: one for key, one in FIGURES.items() if key[::3] == ("Boden", 1)}
+    assert figures == {key: numbers for key, numbers in FIGURES.items() if key[::3] == ("Boden", 1)}
 
 
 def test_a_later_file_replaces_a_month_whole():
     by_gender = EquivalentsFile(rows=[[*key, *numbers] for key, numbers in FIGURES.items()])
     totals = EquivalentsFile(rows=[["Boden", "all", 2020, 1, 1900, 15400]])
 
-    found = merge_figures([by_gender, totals])
+    figures = merge_figures([by_gender, totals])
 
-    assert [key[1:] for key in found if key[0] == "Boden"] == [
+    assert [key[1:] for key in figures if key[0] == "Boden"] == [
         (Gender.MEN, 2020, 2),
         (Gender.ALL, 2020, 1),
     ]

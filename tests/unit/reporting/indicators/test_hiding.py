@@ -34,12 +34,14 @@ def test_rule_small_an_initiative_less_the_women_is_never_one_man():
 def test_rule_small_no_sum_or_difference_of_what_is_shown_is_a_small_group(answers):
     grid = dict(zip(product((A, B, C), GENDERS), answers, strict=True))
     gone = find_hidden_margins(grid, 10)
-    shown = [one for one in (Gender.ALL, *GENDERS, A, B, C) if one not in gone]
+    visible = [margin for margin in (Gender.ALL, *GENDERS, A, B, C) if margin not in gone]
 
-    for signs in product((-1, 0, 1), repeat=len(shown)):
-        weight = dict(zip(shown, signs, strict=True))
+    for signs in product((-1, 0, 1), repeat=len(visible)):
+        weight = dict(zip(visible, signs, strict=True))
         touched = sum(
-            n for cell, n in grid.items() if sum(weight.get(one, 0) for one in (*cell, Gender.ALL))
+            n
+            for cell, n in grid.items()
+            if sum(weight.get(margin, 0) for margin in (*cell, Gender.ALL))
         )
         assert touched == 0 or touched >= 10
     assert find_hidden_margins(grid, 3) <= gone
@@ -56,7 +58,10 @@ def survey(number, **links):
             None,
             {
                 "women": {"sheets": [sheets]}
-                | {one.key: [0] * 5 + [n] for one, n in zip(questions, answers, strict=True)}
+                | {
+                    question.key: [0] * 5 + [n]
+                    for question, n in zip(questions, answers, strict=True)
+                }
             },
         )
         for name, (sheets, *answers) in links.items()
@@ -65,11 +70,11 @@ def survey(number, **links):
 
 
 def test_rule_small_the_same_rows_are_hidden_under_all_of_a_groups_questions():
-    found = aggregate_results(
+    year_results = aggregate_results(
         2024, surveys=[survey(1, A=(25, 25, 20), B=(24, 24, 24), C=(1, 1, 0))], min_group_size=10
     )
 
-    assert [one.initiatives for one in found.answered] == [
+    assert [figure.initiatives for figure in year_results.answered] == [
         {"A": Share(n, n), "B": None, "C": None} for n in (25, 20)
     ]
 
@@ -106,16 +111,18 @@ def test_rule_small_the_register_study_counts_persons():
 
 
 def test_rule_small_too_few_answers_are_told_in_words_in_the_place_of_charts():
-    own = replace(catalogue.QUESTIONS[0], key="own.1", indicator=None)
+    own_question = replace(catalogue.QUESTIONS[0], key="own.1", indicator=None)
     reworded = replace(catalogue.QUESTIONS[1], text="Bestämmer du?")
     few = survey(1, A=(4, 4, 4))
     unused = Answered("ongoing", None, "B", None, {})
-    counts = {"women": few.links[0].counts["women"] | {own.key: [4, 0, 0, 0, 0, 0]}}
+    counts = {"women": few.links[0].counts["women"] | {own_question.key: [4, 0, 0, 0, 0, 0]}}
     links = (replace(few.links[0], counts=counts), unused)
-    found = aggregate_results(
-        2024, surveys=[replace(few, questions=(own, reworded), links=links)], min_group_size=10
+    year_results = aggregate_results(
+        2024,
+        surveys=[replace(few, questions=(own_question, reworded), links=links)],
+        min_group_size=10,
     )
-    report = Report(found, aggregate_results(2023, min_group_size=10))
+    report = Report(year_results, aggregate_results(2023, min_group_size=10))
 
     summary, _, charts = report.overview()
 

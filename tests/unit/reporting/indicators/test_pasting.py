@@ -40,15 +40,15 @@ def test_ordinary_spellings_of_a_share(cell):
     ],
 )
 def test_ordinary_shapes_of_a_table(text):
-    found = parse_pasted_results(text, NATIONAL, 2024)
-    assert (list(found.entries.values()), found.left) == ([FigureEntry("1.ongoing", 87)], [])
+    parsed = parse_pasted_results(text, NATIONAL, 2024)
+    assert (list(parsed.entries.values()), parsed.left) == ([FigureEntry("1.ongoing", 87)], [])
 
 
 def test_columns_in_any_order():
-    found = parse_pasted_results(
+    parsed = parse_pasted_results(
         "Män,Kvinnor,Riket,Grupp,Indikator\n73,76,75,Pågående,1", NATIONAL, 2024
     )
-    assert found.entries["1.ongoing"] == FigureEntry("1.ongoing", 75, women_part=76, men_part=73)
+    assert parsed.entries["1.ongoing"] == FigureEntry("1.ongoing", 75, women_part=76, men_part=73)
 
 
 @pytest.mark.parametrize(
@@ -66,8 +66,8 @@ def test_columns_in_any_order():
     ],
 )
 def test_two_rows_of_headings_and_a_question_by_its_number(text):
-    found = parse_pasted_results(text, NATIONAL, 2024)
-    assert list(found.entries.values()) == [
+    parsed = parse_pasted_results(text, NATIONAL, 2024)
+    assert list(parsed.entries.values()) == [
         FigureEntry("1.ongoing", 75, women_part=76, men_part=73)
     ]
 
@@ -105,8 +105,8 @@ def test_merged_cells_and_a_row_for_each_gender():
     ],
 )
 def test_own_counts(text, entry):
-    found = parse_pasted_results(text, OWN, 2024)
-    assert (list(found.entries.values()), found.left) == ([entry], [])
+    parsed = parse_pasted_results(text, OWN, 2024)
+    assert (list(parsed.entries.values()), parsed.left) == ([entry], [])
 
 
 @pytest.mark.parametrize(
@@ -144,9 +144,9 @@ def test_own_counts(text, entry):
     ],
 )
 def test_a_row_that_cannot_be_kept_is_named_with_its_cause(text, source, cause):
-    (left,) = parse_pasted_results(text, source, 2024).left
-    assert left.startswith("Rad ")
-    assert cause in left
+    (error,) = parse_pasted_results(text, source, 2024).left
+    assert error.startswith("Rad ")
+    assert cause in error
 
 
 @pytest.mark.parametrize(
@@ -164,24 +164,24 @@ def test_what_is_no_table_of_the_year_is_refused(text, cause):
 
 
 def test_a_title_about_another_year_is_pointed_out():
-    (said,) = parse_pasted_results(f"Riket 2023\n{RIKET}87", NATIONAL, 2024).remarks
-    assert said == "Rubriken nämner 2023, men talen sparas på 2024."
+    (remark,) = parse_pasted_results(f"Riket 2023\n{RIKET}87", NATIONAL, 2024).remarks
+    assert remark == "Rubriken nämner 2023, men talen sparas på 2024."
 
 
 @pytest.mark.parametrize(("source", "cells"), [(NATIONAL, ["50 %"]), (OWN, ["5", "10"])])
 def test_the_sheet_to_fill_is_read_back_whole(source, cells):
     head, *rows = build_paste_template(source)
     text = "\n".join(map("\t".join, [head, *([*row, *cells] for row in rows)]))
-    found = parse_pasted_results(text, source, 2024)
-    assert (list(found.entries), found.left, found.remarks) == (list(LABELS), [], [])
-    assert found.unread == []
+    parsed = parse_pasted_results(text, source, 2024)
+    assert (list(parsed.entries), parsed.left, parsed.remarks) == (list(LABELS), [], [])
+    assert parsed.unread == []
 
 
 def test_a_count_of_so_many_under_the_heading_svar_is_the_result():
-    found = parse_pasted_results(
+    parsed = parse_pasted_results(
         f"Grupp\tFråga\tSvar\nDeltagare pågående\t{USEFUL}\t2 av 3", OWN, 2024
     )
-    assert list(found.entries.values()) == [FigureEntry("1.ongoing", 2, 3)]
+    assert list(parsed.entries.values()) == [FigureEntry("1.ongoing", 2, 3)]
 
 
 @pytest.mark.parametrize(

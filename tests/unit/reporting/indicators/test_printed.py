@@ -32,15 +32,15 @@ def table(number):
     return "\n".join([HEAD, "\t".join(ROWS[number])])
 
 
-def report(own, national=(), *, least=3, before=(), comments=None):
-    now = aggregate_results(2021, own_entries=own, national=national, min_group_size=least)
+def build_report(own_entries, national=(), *, least=3, before=(), comments=None):
+    now = aggregate_results(2021, own_entries=own_entries, national=national, min_group_size=least)
     return Report(
         now, aggregate_results(2020, own_entries=before, min_group_size=least), comments or {}
     )
 
 
-def printed(found, key):
-    _, first, *_ = found.chapter(key).parts
+def read_table_rows(indicator_report, key):
+    _, first, *_ = indicator_report.chapter(key).parts
     return {row.label: [cell.text.replace("\xa0", " ") for cell in row.cells] for row in first.rows}
 
 
@@ -50,30 +50,34 @@ def test_there_are_41_tables():
 
 @pytest.mark.parametrize("number", sorted(ROWS.keys() - NO_COUNT_GIVES))
 def test_a_table_of_2021_prints_its_key_figure_and_rikets(number):
-    _, indicator, _, _, answers, own, _, _, riket, *_ = ROWS[number]
-    found = report(*(read(table(number), one).entries.values() for one in Source))
+    _, indicator, _, _, answers, own_share, _, _, riket, *_ = ROWS[number]
+    indicator_report = build_report(
+        *(read(table(number), source).entries.values() for source in Source)
+    )
 
-    share, of, *_, national, _ = printed(found, indicator)["Alla"]
+    share, of, *_, national, _ = read_table_rows(indicator_report, indicator)["Alla"]
 
-    assert share == ("76 %" if number == 9 else own)  # 22 of 29 is 75.9, which was cut
+    assert share == ("76 %" if number == 9 else own_share)  # 22 of 29 is 75.9, which was cut
     assert (of.split()[-1], national) == (answers, riket)
 
 
 @pytest.mark.parametrize("number", sorted(NO_COUNT_GIVES))
 def test_rule_share_per_cent_that_no_count_gives_is_refused(number):
-    found = read(table(number))
-    assert not found.entries
-    assert f"av {ROWS[number][4]} svar går inte ihop" in found.left[0]
+    parsed = read(table(number))
+    assert not parsed.entries
+    assert f"av {ROWS[number][4]} svar går inte ihop" in parsed.left[0]
 
 
 @pytest.mark.parametrize("number", sorted(NO_COUNT_GIVES - {20}))  # 20 repeats riket's 51 %
 def test_the_counts_that_a_refusal_names_print_the_key_figure(number):
-    _, indicator, _, _, _, own, *_ = ROWS[number]
+    _, indicator, _, _, _, own_share, *_ = ROWS[number]
     counts = read(table(number)).left[0].partition("Skriv i så fall ")[2].partition(".")[0]
 
-    found = report(read(table(number).replace(own, counts, 1)).entries.values())
+    indicator_report = build_report(
+        read(table(number).replace(own_share, counts, 1)).entries.values()
+    )
 
-    assert printed(found, indicator)["Alla"][:2] == [own, counts]
+    assert read_table_rows(indicator_report, indicator)["Alla"][:2] == [own_share, counts]
 
 
 def test_the_tables_are_pasted_as_the_report_prints_them():
@@ -81,7 +85,7 @@ def test_the_tables_are_pasted_as_the_report_prints_them():
         f"Tabell {number}: {question} ({group}) n {answers}. (föregående års mätning i parentes)\n"
         f"Fråga {indicator}\t{'Svar ja' if indicator == '4' else 'Klart positiva svar'}\t"
         "Varav kvinnor\tVarav män\tRikssnittet\tVarav kvinnor\tVarav män\n\n"
-        + "\t".join([group, *(one and f"{one} (50 %)" for one in shares[:6])])
+        + "\t".join([group, *(share and f"{share} (50 %)" for share in shares[:6])])
         for number, indicator, group, question, answers, *shares in ROWS.values()
     )
     for source in Source:
@@ -90,15 +94,15 @@ def test_the_tables_are_pasted_as_the_report_prints_them():
 
 @pytest.mark.parametrize("number", [2, 5, 14, 15, 18])
 def test_a_total_outside_both_women_and_men_is_named(number):
-    found = read(table(number))
-    assert "ligger utanför både kvinnor" in " ".join(found.remarks + found.left)
+    parsed = read(table(number))
+    assert "ligger utanför både kvinnor" in " ".join(parsed.remarks + parsed.left)
 
 
 def test_the_whole_report_is_pasted_at_once_and_its_repeated_question_is_named():
-    found = read(TEXT, Source.NATIONAL)
-    assert len(found.entries) == 40
-    assert found.left[0].endswith("Samma fråga står redan på rad 41.")
-    assert found.entries["1.ongoing"] == FigureEntry("1.ongoing", 75, women_part=76, men_part=73)
+    parsed = read(TEXT, Source.NATIONAL)
+    assert len(parsed.entries) == 40
+    assert parsed.left[0].endswith("Samma fråga står redan på rad 41.")
+    assert parsed.entries["1.ongoing"] == FigureEntry("1.ongoing", 75, women_part=76, men_part=73)
 
 
 @pytest.mark.parametrize(
@@ -109,9 +113,9 @@ def test_the_whole_report_is_pasted_at_once_and_its_repeated_question_is_named()
     ],
 )
 def test_genders_that_do_not_add_up_to_the_answers_are_refused(row, fault):
-    found = read(RESPONSES + row)
-    assert not found.entries
-    assert fault in found.left[0]
+    parsed = read(RESPONSES + row)
+    assert not parsed.entries
+    assert fault in parsed.left[0]
 
 
 @pytest.mark.parametrize(
@@ -122,36 +126,41 @@ def test_a_wrong_total_is_named_and_the_report_counts_its_own(answers, total):
     groups = ("Deltagare pågående", "Deltagare avslutade", "Personal", "Chefsgrupp", "Styrelse")
     rows = [f"{group}\t{n}" for group, n in zip(groups, answers, strict=True)]
 
-    found = read(RESPONSES + "\n".join([*rows, f"Totalt antal enkäter\t{total}"]))
+    parsed = read(RESPONSES + "\n".join([*rows, f"Totalt antal enkäter\t{total}"]))
 
-    assert found.left[0].endswith(f"Summan är {total}, men grupperna blir {sum(answers)}.")
-    summary = report(found.entries.values()).overview()[0].parts[0]
+    assert parsed.left[0].endswith(f"Summan är {total}, men grupperna blir {sum(answers)}.")
+    summary = build_report(parsed.entries.values()).overview()[0].parts[0]
     assert summary == f"År 2021 kom det in {sum(answers)} svar."
 
 
 def test_a_question_with_more_answers_than_its_group_is_named():
-    own = [*read(RESPONSES + "Styrelse\t4 (5)").entries.values(), *read(table(30)).entries.values()]
-    said = [text for _, text in list_implausible_figures(report(own).now)]
-    assert said == ["Frågan har 5 svar, men gruppen har bara 4."]
+    own_entries = [
+        *read(RESPONSES + "Styrelse\t4 (5)").entries.values(),
+        *read(table(30)).entries.values(),
+    ]
+    warnings = [text for _, text in list_implausible_figures(build_report(own_entries).now)]
+    assert warnings == ["Frågan har 5 svar, men gruppen har bara 4."]
 
 
 def test_rule_small_the_seven_managers_of_2024_are_hidden_and_the_eleven_are_not():
-    found = report([FigureEntry("12.managers", 5, 7), FigureEntry("1.ended", 9, 11)], least=10)
-    assert printed(found, "12")["Alla"][:2] == ["dolt", "dolt"]
-    assert printed(found, "1")["Alla"][:2] == ["82 %", "9 av 11"]
-    assert "De nationella indikatorerna är 16." in found.method().parts[2]
+    indicator_report = build_report(
+        [FigureEntry("12.managers", 5, 7), FigureEntry("1.ended", 9, 11)], least=10
+    )
+    assert read_table_rows(indicator_report, "12")["Alla"][:2] == ["dolt", "dolt"]
+    assert read_table_rows(indicator_report, "1")["Alla"][:2] == ["82 %", "9 av 11"]
+    assert "De nationella indikatorerna är 16." in indicator_report.method().parts[2]
 
 
 def test_a_comment_that_names_other_per_cent_than_the_tables_is_pointed_out():
-    said = {"1": "Nu 81 %, mot 100 procent förra året.", SUMMARY: "Hela 82% är nöjda."}
-    found = report(
-        [FigureEntry("1.ended", 9, 11)], before=[FigureEntry("1.ended", 16, 16)], comments=said
+    comments = {"1": "Nu 81 %, mot 100 procent förra året.", SUMMARY: "Hela 82% är nöjda."}
+    indicator_report = build_report(
+        [FigureEntry("1.ended", 9, 11)], before=[FigureEntry("1.ended", 16, 16)], comments=comments
     )
-    assert (found.list_unmatched_percentages("1"), found.list_unmatched_percentages(SUMMARY)) == (
-        ["81\xa0%"],
-        [],
-    )
-    assert printed(found, "1")["Alla"][2:5] == ["100 %", "16 av 16", "↓ Lägre"]
+    assert (
+        indicator_report.list_unmatched_percentages("1"),
+        indicator_report.list_unmatched_percentages(SUMMARY),
+    ) == (["81\xa0%"], [])
+    assert read_table_rows(indicator_report, "1")["Alla"][2:5] == ["100 %", "16 av 16", "↓ Lägre"]
 
 
 @pytest.mark.parametrize(
@@ -172,11 +181,23 @@ def test_rule_margin_an_arrow_needs_more_than_two_points_and_one_answer(now, oth
 
 def test_women_and_men_are_printed_from_their_counts():
     entry = FigureEntry("1.ongoing", 20, 26, 13, 14, 7, 12)
-    found = report([entry], [FigureEntry("1.ongoing", 75, women_part=76, men_part=73)], least=10)
-    assert printed(found, "1")["Kvinnor"] == ["93 %", "13 av 14", "–", "–", "–", "76 %", "↑ Högre"]
-    assert found.now.answered[0].genders[Gender.MEN] == Share(7, 12)
+    indicator_report = build_report(
+        [entry], [FigureEntry("1.ongoing", 75, women_part=76, men_part=73)], least=10
+    )
+    assert read_table_rows(indicator_report, "1")["Kvinnor"] == [
+        "93 %",
+        "13 av 14",
+        "–",
+        "–",
+        "–",
+        "76 %",
+        "↑ Högre",
+    ]
+    assert indicator_report.now.answered[0].genders[Gender.MEN] == Share(7, 12)
 
 
 def test_rikets_total_outside_both_women_and_men_is_named():
-    found = report([], [FigureEntry("1.ongoing", 70, None, 76, None, 73)])
-    assert [text[:12] for _, text in list_implausible_figures(found.now)] == ["Riket: Alla "]
+    indicator_report = build_report([], [FigureEntry("1.ongoing", 70, None, 76, None, 73)])
+    assert [text[:12] for _, text in list_implausible_figures(indicator_report.now)] == [
+        "Riket: Alla "
+    ]

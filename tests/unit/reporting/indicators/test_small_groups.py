@@ -42,7 +42,7 @@ def figure(*surveys, least=LEAST, persons=PERSONS):
     return only
 
 
-def tells_of_individuals(part, whole):
+def reveals_individuals(part, whole):
     return whole > 0 and (whole < LEAST or part == 0 or part == whole < 2 * LEAST)
 
 
@@ -58,16 +58,16 @@ def test_no_result_and_no_remainder_tells_of_individuals(by_link):
     everybody = result.share
     genders = [result.genders.get(gender) for gender in (Gender.WOMEN, Gender.MEN)]
     for margins in (genders, result.initiatives.values()):
-        shown = [margin for margin in margins if margin]
-        assert all(margin.whole >= LEAST for margin in shown)
+        visible = [margin for margin in margins if margin]
+        assert all(margin.whole >= LEAST for margin in visible)
         if everybody and everybody.part == everybody.whole >= 2 * LEAST:
             continue
-        shares = [(margin.part, margin.whole) for margin in shown]
+        shares = [(margin.part, margin.whole) for margin in visible]
         if everybody:
-            rest = sum(shown, Share())
+            rest = sum(visible, Share())
             shares += [(everybody.part, everybody.whole)]
             shares += [(everybody.part - rest.part, everybody.whole - rest.whole)]
-        assert not [pair for pair in shares if tells_of_individuals(*pair)]
+        assert not [pair for pair in shares if reveals_individuals(*pair)]
 
 
 @seed(30)

@@ -21,11 +21,11 @@ FIRST, SECOND = catalogue.QUESTIONS[:2]
 
 
 def test_fifteen_indicators_are_measured_by_survey_and_the_eleventh_is_not():
-    assert {one.indicator for one in catalogue.QUESTIONS} == set(range(1, 17)) - {11}
+    assert {question.indicator for question in catalogue.QUESTIONS} == set(range(1, 17)) - {11}
     assert len(catalogue.NATIONAL) == len(catalogue.QUESTIONS) == 41
-    assert {one.indicator for one in catalogue.QUESTIONS if one.positive == 3} == {7}
-    for one in catalogue.QUESTIONS:
-        require_valid_question(one, catalogue.QUESTIONS)
+    assert {question.indicator for question in catalogue.QUESTIONS if question.positive == 3} == {7}
+    for question in catalogue.QUESTIONS:
+        require_valid_question(question, catalogue.QUESTIONS)
 
 
 @pytest.mark.parametrize(
@@ -52,13 +52,15 @@ def test_a_question_that_cannot_be_counted_is_refused(change, code):
 
 
 def test_rule_anon_nothing_but_a_draft_can_be_opened():
-    assert [one.source for one in SURVEY_MACHINE if one.target == "open"] == [SurveyState.DRAFT]
-    assert not [one for one in SURVEY_MACHINE if one.target == "draft"]
+    assert [transition.source for transition in SURVEY_MACHINE if transition.target == "open"] == [
+        SurveyState.DRAFT
+    ]
+    assert not [transition for transition in SURVEY_MACHINE if transition.target == "draft"]
 
 
 def test_a_survey_opens_with_questions_links_and_time():
-    def reasons(asked, linked, overdue=False):
-        facts = Readiness(frozenset(asked), frozenset(linked), overdue)
+    def reasons(asked_groups, linked_groups, overdue=False):
+        facts = Readiness(frozenset(asked_groups), frozenset(linked_groups), overdue)
         return SURVEY_MACHINE.blocking_reasons(SurveyState.DRAFT, SurveyEvent.OPEN, facts)
 
     assert reasons("ab", "a") == []
@@ -72,7 +74,7 @@ def test_a_survey_opens_with_questions_links_and_time():
 
 def test_rule_anon_the_counts_do_not_tell_who_came_first_or_what_went_together():
     def counted(*sheets):
-        added = (counting.build_single_form_counts(Gender.MEN, one) for one in sheets)
+        added = (counting.build_single_form_counts(Gender.MEN, sheet) for sheet in sheets)
         return repr(
             counting.merge_counts(
                 counting.build_zero_counts(catalogue.GROUPS[0], [FIRST, SECOND]), *added
@@ -105,8 +107,9 @@ def test_counts_that_cannot_be_are_pointed_out(row):
 def test_a_language_is_offered_to_the_groups_that_have_a_question_in_it():
     translations = {"ar": {FIRST.text: "سؤال"}, "fi": {"Ja": "Kyllä"}}
 
-    assert [one.code for one in wording.list_offered_languages(translations, [FIRST])] == [
-        "sv",
-        "ar",
-    ]
-    assert [one.code for one in wording.list_offered_languages(translations, [SECOND])] == ["sv"]
+    assert [
+        language.code for language in wording.list_offered_languages(translations, [FIRST])
+    ] == ["sv", "ar"]
+    assert [
+        language.code for language in wording.list_offered_languages(translations, [SECOND])
+    ] == ["sv"]

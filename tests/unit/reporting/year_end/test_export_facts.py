@@ -29,8 +29,8 @@ def outlook(outcome, plan=None):
     return build_outlook(2024, Ledger(entries), LINES, outcome.ends_on, plan)
 
 
-def values(facts):
-    return {key: one.value for key, one in facts.items() if one.value}
+def map_nonzero_values(facts):
+    return {key: fact.value for key, fact in facts.items() if fact.value}
 
 
 def test_funds_are_those_decided_and_administration_is_all_but_the_initiatives():
@@ -42,15 +42,21 @@ def test_funds_are_those_decided_and_administration_is_all_but_the_initiatives()
     plan = BudgetPlan(1, 2024, 1, BudgetState.ADOPTED, "§ 1", None, amounts, LINES)
     decided = {"state": 100, "member-1": 50, "member-2": 30, "member-3": 20}
 
-    found = values(build_association_facts(outlook(outcome, plan), outcome, decided, PARTIES))
+    ore_by_key = map_nonzero_values(
+        build_association_facts(outlook(outcome, plan), outcome, decided, PARTIES)
+    )
 
-    assert [found[f"from_{one}"] for one in ("state", "region", "municipalities")] == [100, 50, 50]
-    assert (found["administration_budget"], found["administration_outcome"]) == (8, 7)
+    assert [ore_by_key[f"from_{party}"] for party in ("state", "region", "municipalities")] == [
+        100,
+        50,
+        50,
+    ]
+    assert (ore_by_key["administration_budget"], ore_by_key["administration_outcome"]) == (8, 7)
 
 
 def test_funds_that_are_booked_in_one_sum_are_given_to_no_member():
     outcome = books(("3510", "state", 90), ("3520", "contributions", 10), ("1930", "cash", 130))
-    assert values(build_association_facts(outlook(outcome), outcome, {}, PARTIES)) == {
+    assert map_nonzero_values(build_association_facts(outlook(outcome), outcome, {}, PARTIES)) == {
         "allotted": 100,
         "equity_opening": 30,
         "equity_closing": 130,
@@ -64,8 +70,8 @@ def test_scb_gets_pensions_apart_and_the_boards_fees_among_the_staffs():
         ("5010", "board", 2),
         ("6450", "board", 1),
     )
-    found = values(build_scb_facts(outcome, PARTIES))
-    assert [found[one] for one in ("pensions", "provisions", "personnel", "other_costs")] == [
+    ore_by_key = map_nonzero_values(build_scb_facts(outcome, PARTIES))
+    assert [ore_by_key[key] for key in ("pensions", "provisions", "personnel", "other_costs")] == [
         5,
         3,
         2,
@@ -74,9 +80,9 @@ def test_scb_gets_pensions_apart_and_the_boards_fees_among_the_staffs():
 
 
 def test_eight_accounts_are_named_and_more_are_counted():
-    def sources(many):
-        outcome = books(*((str(1930 + n), "cash", 1) for n in range(many)))
-        return {one.source for one in build_scb_facts(outcome, PARTIES).values()}
+    def sources(account_count):
+        outcome = books(*((str(1930 + n), "cash", 1) for n in range(account_count)))
+        return {fact.source for fact in build_scb_facts(outcome, PARTIES).values()}
 
     assert "Bokfört på 1930, 1931, 1932, 1933, 1934, 1935, 1936 och 1937." in sources(8)
     assert "Bokfört på 9 konton från 1930 till 1938." in sources(9)

@@ -12,7 +12,7 @@ from app.meetings.calendar.domain import NOT_OURS, DutyKind, build_duties
 from app.reporting.annual_report.domain import DocumentState as State
 from app.reporting.year_end import domain
 from app.reporting.year_end.domain import DocumentStatus, Facts, Stage
-from tests.factories.statements import booked, printed
+from tests.factories.statements import build_outcome, get_row_texts
 
 DAY = date(2025, 11, 20)
 BOOKED = {"booked_to": date(2026, 12, 31)}
@@ -20,17 +20,17 @@ BUDGET = {"has_budget": True, "budget_adopted_on": DAY}
 SIGNS = {"done": "✓", "current": "●", "coming": "·", "skipped": "–"}
 
 
-def facts(today, *, year=2026, done=None, began=date.min, **given):
-    asked = {
-        one.kind: one
+def build_year_facts(today, *, year=2026, done=None, began=date.min, **fields):
+    duties_by_kind = {
+        duty.kind: duty
         for during in (year - 1, year + 1)
-        for one in build_duties(
+        for duty in build_duties(
             during, {kind: (DAY, why) for kind, why in (done or {}).items()}, began
         )
-        if domain.duty_year(year, one.kind) == during
+        if domain.duty_year(year, duty.kind) == during
     }
-    documents = {kind: given.pop(kind) for kind in PaperKind if kind in given}
-    return Facts(year, date.fromisoformat(today), asked, documents, **given)
+    documents = {kind: fields.pop(kind) for kind in PaperKind if kind in fields}
+    return Facts(year, date.fromisoformat(today), duties_by_kind, documents, **fields)
 
 
 def annual(state, *days):
@@ -42,64 +42,89 @@ TALKED = {DutyKind.CONSULTATION: "Ärende 1"}
 
 
 @pytest.mark.parametrize(
-    ("found", "stepper", "first"),
+    ("year_facts", "stepper", "first"),
     [
-        (facts("2025-09-01"), "●·······", "Påbörja budgeten"),
-        (facts("2025-09-01", has_budget=True), "●·······", "Skriv planen"),
+        (build_year_facts("2025-09-01"), "●·······", "Påbörja budgeten"),
+        (build_year_facts("2025-09-01", has_budget=True), "●·······", "Skriv planen"),
         (
-            facts("2025-09-01", has_budget=True, plan=DRAFT),
+            build_year_facts("2025-09-01", has_budget=True, plan=DRAFT),
             "✓●······",
             "Skicka förslaget på samråd",
         ),
-        (facts("2025-10-01", has_budget=True, consulting=True), "✓●······", "Följ samrådet"),
         (
-            facts("2025-11-01", has_budget=True, consulting=True, done=TALKED),
-            "✓✓●·····",
-            "Skriv planen",
-        ),
-        (facts("2026-01-10", done={DutyKind.BUDGET: "§ 39"}), "✓–✓●····", "Läs in bokföringen"),
-        (
-            facts("2025-12-01", has_budget=True, consulting=True, done={DutyKind.BUDGET: "§ 39"}),
+            build_year_facts("2025-10-01", has_budget=True, consulting=True),
             "✓●······",
             "Följ samrådet",
         ),
-        (facts("2026-01-10", has_budget=True, plan=DRAFT), "✓–●·····", None),
-        (facts("2026-02-01", **BUDGET), "✓–✓●····", "Läs in bokföringen"),
         (
-            facts("2026-09-01", booked_to=date(2026, 8, 31), **BUDGET),
+            build_year_facts("2025-11-01", has_budget=True, consulting=True, done=TALKED),
+            "✓✓●·····",
+            "Skriv planen",
+        ),
+        (
+            build_year_facts("2026-01-10", done={DutyKind.BUDGET: "§ 39"}),
+            "✓–✓●····",
+            "Läs in bokföringen",
+        ),
+        (
+            build_year_facts(
+                "2025-12-01", has_budget=True, consulting=True, done={DutyKind.BUDGET: "§ 39"}
+            ),
+            "✓●······",
+            "Följ samrådet",
+        ),
+        (build_year_facts("2026-01-10", has_budget=True, plan=DRAFT), "✓–●·····", None),
+        (build_year_facts("2026-02-01", **BUDGET), "✓–✓●····", "Läs in bokföringen"),
+        (
+            build_year_facts("2026-09-01", booked_to=date(2026, 8, 31), **BUDGET),
             "✓–✓●····",
             "Skriv delårsrapporten",
         ),
-        (facts("2026-09-01", wants_interim=False, **BUDGET), "✓–✓–●···", "Läs in bokföringen"),
         (
-            facts("2026-11-01", interim=DocumentStatus(State.ADOPTED, DAY), **BUDGET),
+            build_year_facts("2026-09-01", wants_interim=False, **BUDGET),
+            "✓–✓–●···",
+            "Läs in bokföringen",
+        ),
+        (
+            build_year_facts("2026-11-01", interim=DocumentStatus(State.ADOPTED, DAY), **BUDGET),
             "✓–✓✓●···",
             "Läs in bokföringen",
         ),
-        (facts("2027-02-01", disagrees=True, **BOOKED), "––––●···", "Visa avvikelserna"),
-        (facts("2027-02-01", **BOOKED), "––––✓●··", "Skriv årsredovisningen"),
-        (facts("2027-03-01", disagrees=True, **annual(State.PROPOSED)), "✓–✓–✓●··", None),
-        (facts("2027-04-01", **annual(State.SIGNED, DAY, DAY)), "✓–✓–✓✓●·", None),
-        (facts("2027-05-01", **annual(State.AUDITED, DAY, DAY, DAY)), "✓–✓–✓✓✓●", None),
-        (facts("2027-07-01", **annual(State.CLOSED, DAY, DAY, DAY)), "✓–✓–✓✓✓✓", None),
-        (facts("2027-07-01", done={DutyKind.ANNUAL_REPORT: "§ 12"}), "––––✓✓––", None),
-        (facts("2027-07-01", began=date(2027, 6, 1)), "––––––––", None),
+        (build_year_facts("2027-02-01", disagrees=True, **BOOKED), "––––●···", "Visa avvikelserna"),
+        (build_year_facts("2027-02-01", **BOOKED), "––––✓●··", "Skriv årsredovisningen"),
         (
-            facts("2027-07-01", began=date(2027, 6, 1), annual=DRAFT),
+            build_year_facts("2027-03-01", disagrees=True, **annual(State.PROPOSED)),
+            "✓–✓–✓●··",
+            None,
+        ),
+        (build_year_facts("2027-04-01", **annual(State.SIGNED, DAY, DAY)), "✓–✓–✓✓●·", None),
+        (build_year_facts("2027-05-01", **annual(State.AUDITED, DAY, DAY, DAY)), "✓–✓–✓✓✓●", None),
+        (build_year_facts("2027-07-01", **annual(State.CLOSED, DAY, DAY, DAY)), "✓–✓–✓✓✓✓", None),
+        (build_year_facts("2027-07-01", done={DutyKind.ANNUAL_REPORT: "§ 12"}), "––––✓✓––", None),
+        (build_year_facts("2027-07-01", began=date(2027, 6, 1)), "––––––––", None),
+        (
+            build_year_facts("2027-07-01", began=date(2027, 6, 1), annual=DRAFT),
             "––––●···",
             "Läs in bokföringen",
         ),
-        (facts("2027-02-01", done={DutyKind.ANNUAL_REPORT: NOT_OURS}), "––––––––", None),
-        (facts("2025-10-01", done={DutyKind.BUDGET: NOT_OURS}), "–––●····", "Läs in bokföringen"),
+        (build_year_facts("2027-02-01", done={DutyKind.ANNUAL_REPORT: NOT_OURS}), "––––––––", None),
+        (
+            build_year_facts("2025-10-01", done={DutyKind.BUDGET: NOT_OURS}),
+            "–––●····",
+            "Läs in bokföringen",
+        ),
     ],
 )
-def test_the_steps_follow_what_there_is(found, stepper, first):
-    every = domain.build_steps(found)
-    now = domain.find_current_step(every)
-    assert "".join(SIGNS[one.state] for one in every) == stepper
+def test_the_steps_follow_what_there_is(year_facts, stepper, first):
+    all_steps = domain.build_steps(year_facts)
+    now = domain.find_current_step(all_steps)
+    assert "".join(SIGNS[step.state] for step in all_steps) == stepper
     assert (
         next(
-            (one.label for one in (domain.list_missing_items(found, now.stage) if now else ())),
+            (
+                action.label
+                for action in (domain.list_missing_items(year_facts, now.stage) if now else ())
+            ),
             None,
         )
         == first
@@ -107,13 +132,16 @@ def test_the_steps_follow_what_there_is(found, stepper, first):
 
 
 def test_a_step_says_its_last_day_until_it_is_done():
-    dates = {one.label: one.date for one in domain.build_steps(facts("2026-02-01", **BUDGET))}
+    dates = {
+        step.label: step.date
+        for step in domain.build_steps(build_year_facts("2026-02-01", **BUDGET))
+    }
     assert (dates["Budget"], dates["Delår"]) == ("20 nov 2025", "")
     assert dates["Årsredovisning"] == "senast 31 mars 2027"
 
 
 @pytest.mark.parametrize(
-    ("today", "last", "wanted"),
+    ("today", "last", "expected"),
     [
         ("2026-02-01", {}, 2025),
         ("2026-06-01", annual(State.CLOSED, DAY, DAY, DAY), 2026),
@@ -121,14 +149,18 @@ def test_a_step_says_its_last_day_until_it_is_done():
         ("2026-10-01", annual(State.AUDITED, DAY, DAY, DAY), 2027),
     ],
 )
-def test_the_door_opens_on_the_year_that_has_something_to_do(today, last, wanted):
-    years = [facts(today, year=2025, **last), facts(today, **BUDGET), facts(today, year=2027)]
-    assert domain.find_most_urgent_year(years, date.fromisoformat(today)) == wanted
+def test_most_pressing_year_is_the_one_with_work_to_do(today, last, expected):
+    years = [
+        build_year_facts(today, year=2025, **last),
+        build_year_facts(today, **BUDGET),
+        build_year_facts(today, year=2027),
+    ]
+    assert domain.find_most_urgent_year(years, date.fromisoformat(today)) == expected
 
 
 def test_only_what_is_not_begun_can_be_waived():
-    begun = facts("2025-10-01", has_budget=True, done={DutyKind.CONSULTATION: NOT_OURS})
-    assert [one for one in Stage if domain.can_be_waived(begun, one)] == [
+    begun = build_year_facts("2025-10-01", has_budget=True, done={DutyKind.CONSULTATION: NOT_OURS})
+    assert [stage for stage in Stage if domain.can_be_waived(begun, stage)] == [
         Stage.CLOSING,
         Stage.REPORT,
     ]
@@ -136,18 +168,24 @@ def test_only_what_is_not_begun_can_be_waived():
 
 
 def test_the_auditor_gets_every_account_as_it_is_booked():
-    table = build_balances_table(booked(2024, cash=900, state=900, opening=booked(2023, cash=0)))
-    assert printed([table], "balances.0-cash") == ["Kassa och bank", "0,00", "900,00"]
-    assert printed([table], "balances.1-state") == ["Driftbidrag från staten", "–", "−900,00"]
-    assert printed([table], "balances.total")[2] == "0,00"
+    table = build_balances_table(
+        build_outcome(2024, cash=900, state=900, opening=build_outcome(2023, cash=0))
+    )
+    assert get_row_texts([table], "balances.0-cash") == ["Kassa och bank", "0,00", "900,00"]
+    assert get_row_texts([table], "balances.1-state") == ["Driftbidrag från staten", "–", "−900,00"]
+    assert get_row_texts([table], "balances.total")[2] == "0,00"
 
 
 def test_a_budget_without_a_plan_wants_both_and_leaves_the_rest_to_a_begun_plan():
-    wanted = domain.list_missing_items(facts("2026-01-10", has_budget=True), Stage.BUDGET)
-    assert [one.text for one in wanted] == [
+    actions = domain.list_missing_items(
+        build_year_facts("2026-01-10", has_budget=True), Stage.BUDGET
+    )
+    assert [action.text for action in actions] == [
         "Verksamhetsplanen är inte påbörjad.",
         "Budgeten för 2026 är inte fastställd.",
     ]
     assert not list(
-        domain.list_missing_items(facts("2026-01-10", has_budget=True, plan=DRAFT), Stage.BUDGET)
+        domain.list_missing_items(
+            build_year_facts("2026-01-10", has_budget=True, plan=DRAFT), Stage.BUDGET
+        )
     )

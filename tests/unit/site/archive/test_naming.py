@@ -39,15 +39,15 @@ def test_a_package_is_named_after_its_owner_and_year():
     assert format_package_name("222000-1933", 2016, complete=False).endswith("-2016-ofullstandigt")
 
 
-def test_the_same_thing_has_the_same_identifier_and_no_other_has_it():
-    one = compute_stable_uuid("222000-1933", "minutes_version 3")
+def test_identifier_is_stable_and_unique():
+    identifier = compute_stable_uuid("222000-1933", "minutes_version 3")
 
-    assert one == compute_stable_uuid("222000-1933", "minutes_version 3")
-    assert one != compute_stable_uuid("222000-1933", "minutes_version 4")
-    assert one != compute_stable_uuid("222000-1934", "minutes_version 3")
+    assert identifier == compute_stable_uuid("222000-1933", "minutes_version 3")
+    assert identifier != compute_stable_uuid("222000-1933", "minutes_version 4")
+    assert identifier != compute_stable_uuid("222000-1934", "minutes_version 3")
 
 
-def test_a_meeting_lies_in_its_month():
+def test_meeting_folder_is_under_its_month():
     assert (
         format_meeting_folder(date(2016, 11, 18), "Styrelsen")
         == "data/2016-11/2016-11-18-styrelsen"
@@ -63,7 +63,10 @@ def test_months_come_in_order_whatever_the_order_of_the_meetings():
     )
     package = PackageFacts("p", 2016, "F", "1", datetime(2017, 1, 1, tzinfo=UTC), meetings)
 
-    found = {month.month: [one.held_on.day for one in own] for month, own in package.months.items()}
-    assert list(found.items()) == [(2, [12]), (11, [4, 18])]
+    days_by_month = {
+        month.month: [aggregation.held_on.day for aggregation in aggregations]
+        for month, aggregations in package.months.items()
+    }
+    assert list(days_by_month.items()) == [(2, [12]), (11, [4, 18])]
     assert list(package.files) == []
     assert package.moment == format_xml_datetime(package.made_at) == "2017-01-01T00:00:00Z"

@@ -26,14 +26,14 @@ def task(text: str, days: int | None = None, *, mine: bool = False) -> Task:
     return Task(text, "/", due, mine=mine)
 
 
-def test_mine_come_first_then_by_day_and_what_has_no_day_last() -> None:
-    found = sort_tasks(
+def test_own_tasks_sort_first_then_by_due_date_with_undated_last() -> None:
+    sorted_tasks = sort_tasks(
         [task("utan dag"), task("om en vecka", 7), task("försenad", -2), task("min", 30, mine=True)]
     )
-    assert [t.text for t in found] == ["min", "försenad", "om en vecka", "utan dag"]
+    assert [t.text for t in sorted_tasks] == ["min", "försenad", "om en vecka", "utan dag"]
 
 
-def test_the_same_thing_from_two_places_is_one() -> None:
+def test_duplicate_tasks_are_merged() -> None:
     assert len(sort_tasks([task("samma", 1), task("samma", 1)])) == 1
 
 
@@ -48,23 +48,23 @@ def test_the_same_thing_from_two_places_is_one() -> None:
         (None, TaskGroup.ANY_TIME),
     ],
 )
-def test_what_there_is_to_do_stands_by_its_day(days: int | None, group: TaskGroup) -> None:
+def test_task_is_grouped_by_its_due_date(days: int | None, group: TaskGroup) -> None:
     assert classify_task(task("x", days), DAY, DAY + timedelta(days=20)) is group
 
 
-def test_what_belongs_to_the_next_meeting_stands_with_it() -> None:
+def test_task_for_the_next_meeting_is_grouped_with_it() -> None:
     agenda = Task("Skriv dagordningen", "/sammantraden/2017-02-24/dagordning", DAY)
     assert classify_task(agenda, DAY, date(2017, 2, 24)) is TaskGroup.MEETING
     assert classify_task(agenda, DAY, None) is TaskGroup.SOON
 
 
-def test_others_may_take_their_time_until_it_is_out() -> None:
+def test_task_waits_for_others_until_it_is_overdue() -> None:
     theirs = Task("Karin har inte justerat", "/", DAY, others=True)
     assert is_waiting_for_others(theirs, DAY)
     assert not is_waiting_for_others(theirs, DAY + timedelta(days=1))
 
 
-def test_what_was_done_over_and_over_is_told_once_with_its_last_moment() -> None:
+def test_repeated_activity_is_shown_once_with_its_latest_time() -> None:
     now = datetime(2017, 2, 15, tzinfo=UTC)
     rows = [Activity(now - timedelta(minutes=m), "Maj", "ändrade", DAY) for m in range(5)]
     rows.append(Activity(now - timedelta(hours=1), "Maj", "skickade kallelsen", None))
@@ -75,22 +75,22 @@ def test_what_was_done_over_and_over_is_told_once_with_its_last_moment() -> None
     assert len(deduplicate_activities(rows, limit=1)) == 1
 
 
-def test_of_many_alike_the_first_are_shown_and_the_others_counted() -> None:
+def test_many_similar_tasks_are_collapsed_to_the_first_and_a_count() -> None:
     alike = [Task(f"Redovisa uppdraget: sak {n}", f"/uppdrag/{n}", DAY) for n in range(4000)]
     few = [Task(f"Expediera beslut {n}", f"/expediering/{n}", DAY) for n in range(8)]
-    shown, more = collapse_similar_tasks([*few[:4], *alike, *few[4:]])
-    assert shown == [*few[:4], *alike[:5], *few[4:]]
-    assert more == [OmittedTasks("Redovisa uppdraget: sak", 3995)]
+    visible, omitted = collapse_similar_tasks([*few[:4], *alike, *few[4:]])
+    assert visible == [*few[:4], *alike[:5], *few[4:]]
+    assert omitted == [OmittedTasks("Redovisa uppdraget: sak", 3995)]
 
 
-def test_an_act_that_is_logged_twice_is_told_with_its_name() -> None:
+def test_action_logged_twice_keeps_the_named_entries() -> None:
     at = datetime(2017, 2, 15, tzinfo=UTC)
     rows = [Activity(at, "Maj", "lämnade yttrandet", None, name) for name in ("", "Bron", "Stegen")]
 
     assert [row.about for row in deduplicate_activities(rows, limit=5)] == ["Bron", "Stegen"]
 
 
-def test_what_lies_further_ahead_stands_by_its_day_whoever_it_belongs_to() -> None:
-    found = sort_tasks([task("min", 40, mine=True), task("vår", 30), task("snart", 1)])
-    found.sort(key=lambda one: compute_sort_date(one, DAY, None))
-    assert [t.text for t in found] == ["snart", "vår", "min"]
+def test_later_tasks_sort_by_due_date_regardless_of_owner() -> None:
+    sorted_tasks = sort_tasks([task("min", 40, mine=True), task("vår", 30), task("snart", 1)])
+    sorted_tasks.sort(key=lambda sorted_task: compute_sort_date(sorted_task, DAY, None))
+    assert [t.text for t in sorted_tasks] == ["snart", "vår", "min"]

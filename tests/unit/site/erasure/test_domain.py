@@ -45,7 +45,7 @@ def test_only_the_files_own_entries_are_blanked():
     }
 
 
-def test_a_short_text_is_blanked_only_where_it_stands_by_itself():
+def test_short_text_is_blanked_only_as_a_whole_line_or_after_a_colon():
     body = "Hej Jan\n\nJa\n\nSkäl: Ja\nSvara Ja\nJa, tack"
 
     assert redact_passages(body, ["Ja"], "-") == "Hej Jan\n\n-\n\nSkäl: -\nSvara Ja\nJa, tack"

@@ -7,13 +7,13 @@ import pytest
 from app.kernel.core.errors import DomainError
 from app.site.imports.domain.rows import Context
 from app.site.imports.services.calendar import KIND
-from tests.factories.moving import as_pasted
+from tests.factories.moving import read_pasted_text
 
 MEETINGS = [
     ("2026-02-13", "09:00", "12:00", "Kansliet, Storgatan 4"),
     ("2026-06-12", "13:00", "15:30", "Tallviks kommunhus"),
 ]
-WRITTEN = {
+CALENDAR_FORMATS = {
     "Outlook in English": """"Subject","Start Date","Start Time","End Date","End Time","Location"
 "Styrelsemöte","2/13/2026","9:00:00 AM","2/13/2026","12:00:00 PM","Kansliet, Storgatan 4"
 "Presidiet","5/29/2026","12:00:00 AM","5/30/2026","12:00:00 AM",""
@@ -54,44 +54,47 @@ Mötena hålls kl 9–12 på Kansliet, Storgatan 4 om inget annat anges.""",
 }
 
 
-def understood(text):
-    found = KIND.as_json(KIND.rows(as_pasted(text), Context()))
-    return [[tuple(one.values()) for one in found[name]] for name in ("meetings", "other_days")]
+def parse_days(text):
+    parsed = KIND.as_json(KIND.rows(read_pasted_text(text), Context()))
+    return [
+        [tuple(day_json.values()) for day_json in parsed[name]]
+        for name in ("meetings", "other_days")
+    ]
 
 
-@pytest.mark.parametrize("way", WRITTEN)
-def test_each_way_of_writing_gives_the_same(way):
-    assert understood(WRITTEN[way]) == [MEETINGS, [("2026-05-29", "Presidiet")]]
+@pytest.mark.parametrize("way", CALENDAR_FORMATS)
+def test_every_calendar_format_gives_the_same_days(way):
+    assert parse_days(CALENDAR_FORMATS[way]) == [MEETINGS, [("2026-05-29", "Presidiet")]]
 
 
 def test_several_days_in_a_line_and_a_meeting_over_two_days():
-    meetings, others = understood(
+    meetings, others = parse_days(
         "Styrelsen 2026: 13/2, 24/4 och 18/9 kl 9–12, Teams\n"
         "11–12 juni styrelsemöte kl 12–13, Fjällgården\n"
         "6 feb Kallelse till styrelsemötet\n27 november kl 12–14 Julbord"
     )
-    assert [one[0][5:] for one in meetings] == ["02-13", "04-24", "06-11", "09-18"]
+    assert [meeting[0][5:] for meeting in meetings] == ["02-13", "04-24", "06-11", "09-18"]
     assert meetings[2] == ("2026-06-11", "12:00", "13:00", "Fjällgården", "2026-06-12")
-    assert [what for _, what in others] == ["Kallelse till styrelsemötet", "Julbord"]
+    assert [title for _, title in others] == ["Kallelse till styrelsemötet", "Julbord"]
 
 
-def test_nothing_is_guessed_and_what_is_off_is_left_out():
+def test_missing_facts_are_not_guessed_and_cancelled_days_are_left_out():
     text = "tor 13 februari 2026 styrelse\n24 april 2026 kl 9–12 Styrelse, inställt"
-    off, wrong = KIND.rows(as_pasted(text), Context())
-    assert off.left_out
-    assert "är en fredag" in wrong.faults["held_on"]
-    assert set(wrong.faults) == {"held_on", "starts_at", "ends_at", "place"}
+    cancelled, invalid = KIND.rows(read_pasted_text(text), Context())
+    assert cancelled.left_out
+    assert "är en fredag" in invalid.faults["held_on"]
+    assert set(invalid.faults) == {"held_on", "starts_at", "ends_at", "place"}
 
 
-def calendar(*events):
-    body = "".join(f"BEGIN:VEVENT\n{one}\nEND:VEVENT\n" for one in events)
+def build_icalendar(*events):
+    body = "".join(f"BEGIN:VEVENT\n{event}\nEND:VEVENT\n" for event in events)
     return f"BEGIN:VCALENDAR\nVERSION:2.0\n{body}END:VCALENDAR\n"
 
 
 def test_a_series_is_followed_in_swedish_time_with_its_exceptions():
     zone = "TZID=W. Europe Standard Time"
-    meetings, _ = understood(
-        calendar(
+    meetings, _ = parse_days(
+        build_icalendar(
             f"UID:a\nSUMMARY:Styrelse\n möte\nLOCATION:Kansliet\nDTSTART;{zone}:20260213T090000\n"
             f"DURATION:PT3H\nRRULE:FREQ=MONTHLY;INTERVAL=2;BYDAY=2FR;UNTIL=20260814T070000Z\n"
             f"EXDATE;{zone}:20260410T090000",
@@ -108,20 +111,22 @@ def test_a_series_is_followed_in_swedish_time_with_its_exceptions():
 
 
 def test_a_series_without_an_end_is_followed_through_next_year():
-    _, others = understood(calendar("SUMMARY:Bokslut\nDTSTART:20900131\nRRULE:FREQ=YEARLY"))
+    _, others = parse_days(build_icalendar("SUMMARY:Bokslut\nDTSTART:20900131\nRRULE:FREQ=YEARLY"))
     assert [day for day, _ in others] == ["2090-01-31", "2091-01-31"]
 
 
-@pytest.mark.parametrize("text", ["BEGIN:VCALENDAR\nBEGIN:VEVENT", calendar("DTSTART:i morgon")])
+@pytest.mark.parametrize(
+    "text", ["BEGIN:VCALENDAR\nBEGIN:VEVENT", build_icalendar("DTSTART:i morgon")]
+)
 def test_a_damaged_calendar_is_named(text):
     with pytest.raises(DomainError) as refused:
-        understood(text)
+        parse_days(text)
     assert refused.value.code == "moving_in.damaged_calendar"
 
 
-def test_a_table_with_headings_a_night_over_and_no_word_of_the_board():
+def test_overnight_meeting_that_does_not_name_the_board_is_doubted():
     rows = KIND.rows(
-        as_pasted(
+        read_pasted_text(
             "Ämne;Datum;Tid;Slutdatum;Plats\nHösten 2026;;;;\n"
             "Förbundet;17/9;12–13;18/9;Fjällgården\nFörbundet;ej bestämt;9–12;;Kansliet"
         ),
@@ -134,7 +139,9 @@ def test_a_table_with_headings_a_night_over_and_no_word_of_the_board():
 
 
 def test_a_house_number_is_no_hour_and_a_counted_series_ends():
-    meetings, _ = understood("13 februari 2026 Styrelse, Storgatan 4-6, kl 9-12")
+    meetings, _ = parse_days("13 februari 2026 Styrelse, Storgatan 4-6, kl 9-12")
     assert meetings == [("2026-02-13", "09:00", "12:00", "Storgatan 4-6")]
-    _, others = understood(calendar("SUMMARY:Lön\nDTSTART:20260125\nRRULE:FREQ=MONTHLY;COUNT=2"))
+    _, others = parse_days(
+        build_icalendar("SUMMARY:Lön\nDTSTART:20260125\nRRULE:FREQ=MONTHLY;COUNT=2")
+    )
     assert [day for day, _ in others] == ["2026-01-25", "2026-02-25"]

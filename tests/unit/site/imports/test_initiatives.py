@@ -14,7 +14,7 @@ from app.site.imports.domain import initiatives
 from app.site.imports.domain.rows import Context
 from app.site.imports.domain.source import Source, SourceFormat, SourceParagraph, build_table
 from app.site.imports.services.initiatives import KIND
-from tests.factories.moving import as_pasted
+from tests.factories.moving import read_pasted_text
 
 ROAD = {
     "name": "Vägval Björkå",
@@ -36,7 +36,7 @@ STEP = {
     "starts_on": "2025-08-01",
     "ends_on": "2025-12-31",
 }
-WRITTEN = {
+LIST_FORMATS = {
     "years as columns, in tkr, with sums": """Beviljade insatser
 Belopp i tkr
 Dnr\tInsats\tInsatsägare\tPeriod\t2025\t2026\tTotalt\tUtbetalt 2025\tBeslut
@@ -102,16 +102,18 @@ dnr 2025-02""",
 }
 
 
-def rows(text):
-    return KIND.rows(as_pasted(text), Context())
+def parse_rows(text):
+    return KIND.rows(read_pasted_text(text), Context())
 
 
-@pytest.mark.parametrize("way", WRITTEN)
-def test_each_way_of_writing_gives_the_same(way):
-    found = rows(WRITTEN[way])
-    assert KIND.as_json(found)["initiatives"] == [ROAD, STEP]
-    assert [row.faults for one in found for row in one.with_children() if row.faults] == []
-    assert found[1]["delegated"]
+@pytest.mark.parametrize("way", LIST_FORMATS)
+def test_every_list_format_gives_the_same_initiatives(way):
+    parsed_rows = parse_rows(LIST_FORMATS[way])
+    assert KIND.as_json(parsed_rows)["initiatives"] == [ROAD, STEP]
+    assert [
+        row.faults for top_row in parsed_rows for row in top_row.with_children() if row.faults
+    ] == []
+    assert parsed_rows[1]["delegated"]
 
 
 def test_a_workbook_with_a_sheet_for_each_year_and_one_for_payments():
@@ -123,23 +125,26 @@ def test_a_workbook_with_a_sheet_for_each_year_and_one_for_payments():
         sheet.append(head)
         sheet.append([*road, kronor, date(2025, 2, 1), "Strukturövergripande"])
     book.save(file := io.BytesIO())
-    found = KIND.rows(documents.read_source("Insatser.xlsx", file.getvalue()), Context())
-    (read,) = KIND.as_json(found)["initiatives"]
-    assert (read["kronor_by_year"], read["case"]) == (ROAD["kronor_by_year"], "2025-02")
-    assert found[0]["direction"] == "structural"
+    parsed_rows = KIND.rows(documents.read_source("Insatser.xlsx", file.getvalue()), Context())
+    (initiative,) = KIND.as_json(parsed_rows)["initiatives"]
+    assert (initiative["kronor_by_year"], initiative["case"]) == (ROAD["kronor_by_year"], "2025-02")
+    assert parsed_rows[0]["direction"] == "structural"
 
 
 def test_one_amount_for_two_years_is_not_split_by_guessing():
-    (row,) = rows("Insats;Ägare;Period;Belopp\nVägval;Kommunen;2025–2026;1 220 000")
-    assert [(one["year"], one["ore"]) for one in row.children] == [(2025, None), (2026, None)]
+    (row,) = parse_rows("Insats;Ägare;Period;Belopp\nVägval;Kommunen;2025–2026;1 220 000")
+    assert [(amount["year"], amount["ore"]) for amount in row.children] == [
+        (2025, None),
+        (2026, None),
+    ]
     assert "Fördela 1\xa0220\xa0000\xa0kr" in row.children[0].doubts["ore"]
     assert row.children[0].faults
-    (row,) = rows("Vägval, Björkå kommun, 2025–2026. Beviljat 500 tkr per år.")
-    assert [one["ore"] for one in row.children] == [50_000_000] * 2
+    (row,) = parse_rows("Vägval, Björkå kommun, 2025–2026. Beviljat 500 tkr per år.")
+    assert [amount["ore"] for amount in row.children] == [50_000_000] * 2
 
 
-def test_what_is_left_out_odd_or_refused_is_marked():
-    small, refused, twice = rows(
+def test_missing_facts_odd_amounts_and_rejected_initiatives_are_flagged():
+    small, refused, twice = parse_rows(
         "Insats;Ägare;Period;År;Belopp;Status;Beslut\nLiten;A;2025;2024;720;;\nNej;B;;2025;9000;Avslag;\n"
         "Två;C;;2025;10000;;2025-01-02 § 1\nTvå;C;;2025;20000;;2025-03-02 § 9"
     )
@@ -162,15 +167,15 @@ def test_what_is_left_out_odd_or_refused_is_marked():
         ("1925-01-01;1925-12-31;;9000;", "amount_year"),
     ],
 )
-def test_what_cannot_be_a_grant_is_refused(line, code):
-    row = rows(f"Insats;Ägare;Start;Slut;År;Belopp;Beslut\nA;B;{line}\nC;D;;;2025;9000;")[0]
+def test_invalid_grant_is_refused(line, code):
+    row = parse_rows(f"Insats;Ägare;Start;Slut;År;Belopp;Beslut\nA;B;{line}\nC;D;;;2025;9000;")[0]
     with pytest.raises(DomainError) as refused:
         initiatives.build_grant(row, date(2025, 6, 1))
     assert refused.value.code == f"moving_in.{code}"
 
 
 def test_other_lists_are_not_taken_for_initiatives():
-    source = as_pasted("Namn;Organisation;Telefon\nAnna Ek;Björkå kommun;070-174 06 11")
+    source = read_pasted_text("Namn;Organisation;Telefon\nAnna Ek;Björkå kommun;070-174 06 11")
     assert KIND.rows(source, Context()) == []
 
 
@@ -182,12 +187,12 @@ def test_a_sentence_is_read_across_the_lines_of_a_pdf_and_a_table_below_it():
         SourceParagraph("000 kr (2025), 500 000 kr (2026)."),
         build_table([["Beslut", "14/2 2025 § 5"], ["Dnr", "2024-31"]]),
     )
-    found = KIND.rows(Source("Insatser.pdf", SourceFormat.PDF, blocks), Context())
-    assert KIND.as_json(found)["initiatives"] == [ROAD]
+    parsed_rows = KIND.rows(Source("Insatser.pdf", SourceFormat.PDF, blocks), Context())
+    assert KIND.as_json(parsed_rows)["initiatives"] == [ROAD]
 
 
 def test_the_column_s_own_unit_goes_before_the_title_and_a_month_needs_its_year():
-    (row,) = rows("Budget i tkr\nInsats;Ägare;Start;År;Belopp (kr)\nA;B;mars;2025;90000")
+    (row,) = parse_rows("Budget i tkr\nInsats;Ägare;Start;År;Belopp (kr)\nA;B;mars;2025;90000")
     assert row.children[0]["ore"] == 9_000_000
     assert row.unread == {"starts_on": "mars"}
 
@@ -196,4 +201,4 @@ def test_the_column_s_own_unit_goes_before_the_title_and_a_month_needs_its_year(
 def test_the_day_of_a_decision_is_read_as_spreadsheets_write_it(day):
     text = f"Insats;Huvudman;Beslutsdatum;2025\nVägval;Björkå kommun;{day};720 000"
 
-    assert KIND.rows(as_pasted(text), Context())[0]["decided_on"] == date(2025, 5, 16)
+    assert KIND.rows(read_pasted_text(text), Context())[0]["decided_on"] == date(2025, 5, 16)

@@ -18,13 +18,13 @@ from app.site.imports.domain.source import (
 from app.site.imports.domain.stored_source import dump_source, load_source
 from app.site.imports.services import KINDS
 from app.site.imports.services.reading import read_file, read_source
-from tests.factories.moving import DATA, KIND_OF_FOLDER, as_pasted
+from tests.factories.moving import DATA, KIND_OF_FOLDER, read_pasted_text
 
 CONTEXT = Context("Samordningsförbundet Björkådalen", today=date(2025, 1, 1))
 
 
 def read(kind, source, **answers):
-    source = as_pasted(source) if isinstance(source, str) else source
+    source = read_pasted_text(source) if isinstance(source, str) else source
     answers = {comparison_key(text): meaning for text, meaning in answers.items()}
     return read_source(source, CONTEXT, KINDS[kind], answers)
 
@@ -96,7 +96,7 @@ def test_a_status_is_granted_only_when_it_is_known_or_answered():
 
 
 @pytest.mark.parametrize(
-    ("source", "names", "asked"),
+    ("source", "names", "expected_unanswered"),
     [
         ("Insats;Ägare;2026\nBeviljade\nA;Af;9000\nVäntar\nB;Af;8000", ["A"], ["Väntar"]),
         ("Insats;Ägare;2026\nUnga\nA;Af;9000", ["A"], ["Unga"]),
@@ -120,10 +120,10 @@ def test_a_status_is_granted_only_when_it_is_known_or_answered():
         ),
     ],
 )
-def test_headings_sheets_and_decisions_are_statuses_too(source, names, asked):
+def test_headings_sheets_and_decisions_are_statuses_too(source, names, expected_unanswered):
     reading = read("initiatives", source)
 
-    assert (list(granted(reading)), unanswered(reading)) == (names, asked)
+    assert (list(granted(reading)), unanswered(reading)) == (names, expected_unanswered)
 
 
 @pytest.mark.parametrize(
@@ -239,7 +239,7 @@ def test_a_row_that_says_no_is_left_out(kind, source):
 
 
 @pytest.mark.parametrize(
-    ("kind", "source", "asked"),
+    ("kind", "source", "expected_unanswered"),
     [
         ("people", "Namn;Uppdrag\nEva Ek;Ledamot\nBo Alm;F.d. ledamot", "F.d."),
         (
@@ -259,10 +259,12 @@ def test_a_row_that_says_no_is_left_out(kind, source):
         ),
     ],
 )
-def test_words_around_a_row_that_are_not_understood_are_asked_about(kind, source, asked):
+def test_words_around_a_row_that_are_not_understood_are_asked_about(
+    kind, source, expected_unanswered
+):
     reading = read(kind, source)
 
-    assert unanswered(reading) == [asked]
+    assert unanswered(reading) == [expected_unanswered]
     assert ["" in row.doubts for row in reading.rows] == [False, True]
 
 
@@ -397,7 +399,7 @@ def test_every_filled_cell_is_used_or_listed(kind):
         reading = read(kind, Source("fil", form, tuple(blocks)))
 
         rows = [row for top in reading.rows for row in top.with_children()]
-        shown = [
+        displayed_texts = [
             *(
                 text
                 for row in rows
@@ -408,7 +410,7 @@ def test_every_filled_cell_is_used_or_listed(kind):
             *(text for row in rows for text in row.doubts.values()),
             *(cell.text for entry in reading.unread for cell in entry.cells),
         ]
-        everything = "|".join(map(comparison_key, shown))
+        everything = "|".join(map(comparison_key, displayed_texts))
         lost = [
             text
             for text in cells

@@ -14,36 +14,38 @@ from app.site.imports.domain.rows import Context
 from app.site.imports.domain.source import Source, SourceFormat, SourceParagraph, build_table
 from app.site.imports.services import KINDS
 from app.site.imports.services.reading import read_file
-from tests.factories.moving import as_pasted
+from tests.factories.moving import read_pasted_text
 
 DATA = Path(__file__).parents[3] / "data" / "moving_in"
 FOLDERS = {"people": "1", "minutes": "2", "register": "3", "initiatives": "4", "calendar": "5"}
 FILES = sorted(DATA.glob("other-shapes/*/*"))
 
 
-def alike(data):
+def normalize(parsed):
     """Return data without what may differ: capitals, and the order of initiatives."""
-    data = json.loads(json.dumps(data, ensure_ascii=False).lower())
-    data.get("initiatives", []).sort(key=lambda one: one["name"])
-    return data
+    parsed = json.loads(json.dumps(parsed, ensure_ascii=False).lower())
+    parsed.get("initiatives", []).sort(key=lambda initiative: initiative["name"])
+    return parsed
 
 
-def told(kind: str, text: str):
-    return KINDS[kind].rows(as_pasted(text), Context())
+def parse_pasted(kind: str, text: str):
+    return KINDS[kind].rows(read_pasted_text(text), Context())
 
 
 @pytest.mark.parametrize("path", FILES, ids=lambda path: f"{path.parent.name}/{path.name}")
-def test_a_file_of_another_shape_says_the_same(path):
+def test_file_with_another_layout_parses_the_same(path):
     (expected,) = DATA.glob(f"{FOLDERS[path.parent.name]}-*/forvantat.json")
 
-    found = read_file(path.name, path.read_bytes(), Context(), KINDS[path.parent.name])
+    reading = read_file(path.name, path.read_bytes(), Context(), KINDS[path.parent.name])
 
-    assert found.kind is KINDS[path.parent.name], found.refusal
-    assert alike(found.kind.as_json(found.rows)) == alike(json.loads(expected.read_text()))
+    assert reading.kind is KINDS[path.parent.name], reading.refusal
+    assert normalize(reading.kind.as_json(reading.rows)) == normalize(
+        json.loads(expected.read_text())
+    )
 
 
 def test_a_column_for_each_month_gives_days_with_their_own_hours_or_those_of_the_row():
-    rows = told(
+    rows = parse_pasted(
         "calendar",
         "Plan 2026\nOrgan;Tid;Jan;Feb;Mar;Apr\nStyrelsen;9-12;;13;;24 (kl 13-15)\nPresidiet;;16;;;",
     )
@@ -56,33 +58,41 @@ def test_a_column_for_each_month_gives_days_with_their_own_hours_or_those_of_the
 
 
 def test_hours_that_are_said_in_two_ways_are_not_given_to_a_day_without_any():
-    (row,) = told("calendar", "Våren kl 9-12\nHösten kl 13-15\nStyrelsemöte 2026-02-13")
+    (row,) = parse_pasted("calendar", "Våren kl 9-12\nHösten kl 13-15\nStyrelsemöte 2026-02-13")
 
     assert set(row.faults) == {"starts_at", "ends_at", "place"}
 
 
 def test_a_ditto_mark_repeats():
-    _, case = told(
+    _, case = parse_pasted(
         "register", "Dnr;Ärende;Datum;I/U\n2025-1;Plan;2025-01-02;Uppr\n”;”;2025-01-03;”"
     )
 
     assert [record["direction"] for record in case.children] == ["made", "made"]
 
 
-def test_crosses_say_who_was_there_and_a_column_what_was_decided():
+def test_crosses_give_attendance_and_a_column_gives_decisions():
     path = DATA / "minutes-in-one-table.docx"
 
     (row,) = KINDS["minutes"].rows(documents.read_source(path.name, path.read_bytes()), Context())
 
-    assert [one["name"] for one in row.extra["attendance"] if not one["present"]] == [
-        "Lars-Erik von Heland"
+    assert [
+        attendee["name"] for attendee in row.extra["attendance"] if not attendee["present"]
+    ] == ["Lars-Erik von Heland"]
+    assert [len(paragraph["clauses"]) for paragraph in row.list_children("paragraph")] == [
+        0,
+        1,
+        1,
+        2,
+        2,
+        0,
+        0,
     ]
-    assert [len(one["clauses"]) for one in row.list_children("paragraph")] == [0, 1, 1, 2, 2, 0, 0]
     assert (row["place"], list(row.doubts)) == ("Kansliet, Storgatan 4, Björkå", ["place"])
 
 
 def test_two_lists_that_were_copied_into_one_are_in_doubt():
-    (row,) = told(
+    (row,) = parse_pasted(
         "minutes",
         "Protokoll 2025-02-14\nUnderskrifter\nBiblioteket kl. 09.00 – 14.00\n"
         "Beslutande Övriga deltagande\nEva Ek, ledamot Tuva Lind, förbundschef\nBo Alm, Rektor\n"
@@ -109,8 +119,8 @@ def test_a_substitute_beside_a_no_serves_for_the_one_who_was_absent():
     (row,) = KINDS["minutes"].rows(source, Context())
 
     assert [
-        (one["name"], not one["present"], one.get("replaces", ""))
-        for one in row.extra["attendance"]
+        (attendee["name"], not attendee["present"], attendee.get("replaces", ""))
+        for attendee in row.extra["attendance"]
     ] == [
         ("Eva Ek", False, ""),
         ("Bo Alm", True, ""),
@@ -118,7 +128,7 @@ def test_a_substitute_beside_a_no_serves_for_the_one_who_was_absent():
     ]
 
 
-def test_a_table_that_word_has_ruled_goes_on_overleaf_in_the_middle_of_a_row():
+def test_ruled_pdf_table_row_continues_on_the_next_page():
     canvas = Canvas(BytesIO())
     head = ("Dnr", "Ärende", "Datum")
     for rows in (
@@ -143,13 +153,17 @@ def test_a_table_that_word_has_ruled_goes_on_overleaf_in_the_middle_of_a_row():
     ]
 
 
-def of_blocks(kind: str, *blocks):
-    made = (SourceParagraph(one) if isinstance(one, str) else build_table(one) for one in blocks)
-    return KINDS[kind].rows(Source("2025-02-14", SourceFormat.WORD, tuple(made)), Context())
+def parse_blocks(kind: str, *blocks):
+    source_blocks = (
+        SourceParagraph(block) if isinstance(block, str) else build_table(block) for block in blocks
+    )
+    return KINDS[kind].rows(
+        Source("2025-02-14", SourceFormat.WORD, tuple(source_blocks)), Context()
+    )
 
 
-def test_the_days_may_stand_under_sammantrade_and_a_week_is_no_day():
-    rows = told("calendar", "Sammanträde;Tid;Plats;Vecka\n2026-02-13;9-12;Kansliet;9 feb")
+def test_dates_may_be_in_the_sammantrade_column_and_week_numbers_are_ignored():
+    rows = parse_pasted("calendar", "Sammanträde;Tid;Plats;Vecka\n2026-02-13;9-12;Kansliet;9 feb")
 
     assert [(row.group, str(row["held_on"])) for row in rows] == [("meeting", "2026-02-13")]
 
@@ -157,30 +171,37 @@ def test_the_days_may_stand_under_sammantrade_and_a_week_is_no_day():
 def test_a_year_without_money_in_an_initiative_s_own_table_gives_no_amount():
     years = [["År", "2025", "2026"], ["Tkr", "720", "–"]]
 
-    (row,) = of_blocks("initiatives", "Vägval", "Ägare: Björkå kommun", years)
+    (row,) = parse_blocks("initiatives", "Vägval", "Ägare: Björkå kommun", years)
 
-    assert [(one["year"], one["ore"]) for one in row.children] == [(2025, 72_000_000)]
+    assert [(amount["year"], amount["ore"]) for amount in row.children] == [(2025, 72_000_000)]
 
 
 def test_names_under_narvarande_are_no_crosses_and_an_empty_box_is_an_absence():
     people = [["Närvarande", "Ersättare"], ["Xenia Ek\n☐ Bo Alm", "Siv Lind"]]
 
-    (row,) = of_blocks("minutes", people, [["§", "Ärende"], ["1", "Öppnande"]])
+    (row,) = parse_blocks("minutes", people, [["§", "Ärende"], ["1", "Öppnande"]])
 
-    assert [one["name"] for one in row.extra["attendance"] if not one["present"]] == ["Bo Alm"]
-    assert [(one["number"], one["heading"]) for one in row.list_children("paragraph")] == [
-        (1, "Öppnande")
+    assert [
+        attendee["name"] for attendee in row.extra["attendance"] if not attendee["present"]
+    ] == ["Bo Alm"]
+    assert [
+        (paragraph["number"], paragraph["heading"]) for paragraph in row.list_children("paragraph")
+    ] == [(1, "Öppnande")]
+
+
+def test_plain_text_minutes_may_number_items_without_a_paragraph_sign():
+    (row,) = parse_pasted(
+        "minutes", "Protokoll 2025-02-14\n1. Öppnande\nKlart.\n2. Avslutning\nSlut."
+    )
+
+    assert [paragraph["heading"] for paragraph in row.list_children("paragraph")] == [
+        "Öppnande",
+        "Avslutning",
     ]
 
 
-def test_minutes_in_plain_text_may_only_count_their_items():
-    (row,) = told("minutes", "Protokoll 2025-02-14\n1. Öppnande\nKlart.\n2. Avslutning\nSlut.")
-
-    assert [one["heading"] for one in row.list_children("paragraph")] == ["Öppnande", "Avslutning"]
-
-
 def roles(row):
-    return {one["name"]: one["capacity"] for one in row.extra["attendance"]}
+    return {attendee["name"]: attendee["capacity"] for attendee in row.extra["attendance"]}
 
 
 def test_lists_side_by_side_in_a_pdf_keep_each_name_in_its_column():
@@ -210,8 +231,8 @@ def test_lists_side_by_side_in_a_pdf_keep_each_name_in_its_column():
     }
 
 
-def test_a_name_whose_column_cannot_be_told_is_in_doubt():
-    (row,) = told(
+def test_name_in_an_unclear_column_is_flagged():
+    (row,) = parse_pasted(
         "minutes",
         "Protokoll 2025-02-14\nLedamöter\tErsättare\tÖvriga\nEva Ek, ordf.\tSiv Lind\tTuva Hägg\n"
         "Ola Ask\nBo Alm, ledamot\n§ 1 Öppnande",
@@ -231,19 +252,19 @@ def test_a_name_whose_column_cannot_be_told_is_in_doubt():
 def test_a_number_that_excel_has_changed_is_put_right_or_asked_about(written, read):
     lines = [f"{number};Plan {number[-1]};2025-01-02;Uppr" for number in written]
 
-    rows = told("register", "\n".join(["Dnr;Ärende;Datum;I/U", *lines]))
+    rows = parse_pasted("register", "\n".join(["Dnr;Ärende;Datum;I/U", *lines]))
 
-    assert [(one["number"], bool(one.doubts)) for one in rows if one.group == "case"] == read
+    assert [(row["number"], bool(row.doubts)) for row in rows if row.group == "case"] == read
 
 
 def test_a_year_may_have_excel_s_space_and_a_paragraph_be_called_punkt():
-    (row,) = told(
+    (row,) = parse_pasted(
         "initiatives",
         "Insats;Ägare;År;Belopp;Beslut;Dnr\nVägen;Af;2 025;100 000;2025-02-14 punkt 3;45689",
     )
 
     assert (row["paragraph"], row["case"]) == (3, "2025-02")
-    assert [one["year"] for one in row.children] == [2025]
+    assert [amount["year"] for amount in row.children] == [2025]
 
 
 @pytest.mark.parametrize(
@@ -257,20 +278,22 @@ def test_a_year_may_have_excel_s_space_and_a_paragraph_be_called_punkt():
     ],
 )
 def test_a_case_is_closed_only_when_the_file_says_so(state, closed, day, unsure):
-    _, case = told("register", f"Dnr;Ärende;Datum;Väg;Status\n2025-1;Plan;2025-01-02;Uppr;{state}")
+    _, case = parse_pasted(
+        "register", f"Dnr;Ärende;Datum;Väg;Status\n2025-1;Plan;2025-01-02;Uppr;{state}"
+    )
 
     assert (case["closed"], str(case["closed_on"]), bool(case.doubts)) == (closed, day, unsure)
     assert case.children[0]["direction"] == "made"
 
 
-def test_an_address_is_read_beside_its_label_and_as_the_web_hides_it():
+def test_email_is_read_beside_its_label_and_when_obfuscated():
     text = "First Name,Last Name,E-mail 1 - Label,E-mail 1 - Value\nEva,Ek,* Work,eva(at)ek.example"
 
-    assert [one["email"] for one in told("people", text)] == ["eva@ek.example"]
+    assert [row["email"] for row in parse_pasted("people", text)] == ["eva@ek.example"]
 
 
 def test_the_day_under_the_title_goes_before_one_in_a_sentence_and_a_page_s_head_names_nobody():
-    (row,) = told(
+    (row,) = parse_pasted(
         "minutes",
         "Planen ska vara klar 28 april 2025.\nPROTOKOLL\n2025-02-14\nNärvarande\nEva Ek\n"
         "Förbundet PROTOKOLL 2\n§ 1 Öppnande",
@@ -283,31 +306,35 @@ def test_the_day_under_the_title_goes_before_one_in_a_sentence_and_a_page_s_head
 
 
 def test_an_order_above_a_name_is_that_person_s_alone():
-    rows = told("people", "Ersättare 2\nEva Ek\neva@ek.example\nBo Alm\nbo@alm.example")
+    rows = parse_pasted("people", "Ersättare 2\nEva Ek\neva@ek.example\nBo Alm\nbo@alm.example")
 
-    assert [one["order_of_call"] for one in rows] == [2, None]
+    assert [row["order_of_call"] for row in rows] == [2, None]
 
 
 def test_a_heading_for_both_sorts_gives_nobody_a_role():
-    (row,) = told("people", "Ledamöter och ersättare\nEva Ek, Björkå kommun, eva@ek.example")
+    (row,) = parse_pasted(
+        "people", "Ledamöter och ersättare\nEva Ek, Björkå kommun, eva@ek.example"
+    )
 
     assert (row["role"], list(row.doubts)) == (None, ["role"])
 
 
 def test_a_list_of_substitutes_alone_is_read():
-    (row,) = told("people", "Medlem;Ersättare\nBjörkå kommun;Eva Ek")
+    (row,) = parse_pasted("people", "Medlem;Ersättare\nBjörkå kommun;Eva Ek")
 
     assert (row["given_name"], row["role"]) == ("Eva", "substitute")
 
 
 def test_a_row_without_name_role_or_address_is_nobody():
-    rows = told("people", "Namn;Medlem;Telefon\nEva Ek;Björkå kommun;\n;Region Norr;070-174 06 11")
+    rows = parse_pasted(
+        "people", "Namn;Medlem;Telefon\nEva Ek;Björkå kommun;\n;Region Norr;070-174 06 11"
+    )
 
-    assert [one["given_name"] for one in rows] == ["Eva"]
+    assert [row["given_name"] for row in rows] == ["Eva"]
 
 
 def test_rule_gdpr_what_passes_for_a_personnummer_stays_only_as_a_telephone_number():
-    (row,) = told("people", "Namn;Telefon;Övrigt\nEva Ek;0701010019;0702020017")
+    (row,) = parse_pasted("people", "Namn;Telefon;Övrigt\nEva Ek;0701010019;0702020017")
 
     assert row["telephone"] == "070-101 00 19"
     assert ("0701010019" in row.read, "0702020017" in row.read) == (True, False)

@@ -11,7 +11,7 @@ from app.site.imports.domain.mentions import resolve_member_name, split_name
 from app.site.imports.domain.rows import Context
 from app.site.imports.domain.source import Source, SourceFormat, SourceParagraph
 from app.site.imports.services.people import KIND
-from tests.factories.moving import as_pasted
+from tests.factories.moving import read_pasted_text
 
 MEMBERS = ("Björkå kommun", "Tallviks kommun", "Region Norrmark", "Arbetsförmedlingen")
 KNOWN = Context("Björkådalen", bodies=("Styrelsen", "LSG"), members=MEMBERS)
@@ -87,12 +87,12 @@ som första ersättare. För Tallviks kommun är Lars-Erik von Heland ledamot ef
 }
 
 
-def rows(text: str, context: Context = KNOWN):
-    return KIND.rows(as_pasted(text), context)
+def parse_rows(text: str, context: Context = KNOWN):
+    return KIND.rows(read_pasted_text(text), context)
 
 
-def seats(text: str, context: Context = KNOWN):
-    return KIND.as_json(rows(text, context))["seats"]
+def parse_seats(text: str, context: Context = KNOWN):
+    return KIND.as_json(parse_rows(text, context))["seats"]
 
 
 @pytest.mark.parametrize("context", [KNOWN, Context()], ids=["set up", "not set up"])
@@ -100,18 +100,20 @@ def seats(text: str, context: Context = KNOWN):
 def test_a_list_of_any_shape_gives_the_same_seats(shape, context):
     names = ("given_name", "family_name", "role", "member_organisation", "order_of_call")
 
-    assert [tuple(one[name] for name in names) for one in seats(LISTS[shape], context)] == THREE
+    assert [
+        tuple(seat[name] for name in names) for seat in parse_seats(LISTS[shape], context)
+    ] == THREE
 
 
 def test_an_address_line_from_outlook_gives_names_and_addresses_and_guesses_nothing_else():
-    found = rows(
+    person_rows = parse_rows(
         "Till: Åkerblad Ann-Sofi <Ann-Sofi.Akerblad@bjorka.example>; "
         '"Haddad Lind, Mirjam" <mirjam@af.example>; '
         "Anna Karin Ek (Björkå kommun) <annakarin.ek@bjorka.example>; 'kansli@fk.example'; "
         "ÅSE BRINGSÉN [mailto:ase@fk.example]; Özlem Yildiz <ozlem.yildiz@norrmark.example>"
     )
 
-    assert [(row["given_name"], row["family_name"], row["email"]) for row in found] == [
+    assert [(row["given_name"], row["family_name"], row["email"]) for row in person_rows] == [
         ("Ann-Sofi", "Åkerblad", "ann-sofi.akerblad@bjorka.example"),
         ("Mirjam", "Haddad Lind", "mirjam@af.example"),
         ("Anna Karin", "Ek", "annakarin.ek@bjorka.example"),
@@ -119,10 +121,10 @@ def test_an_address_line_from_outlook_gives_names_and_addresses_and_guesses_noth
         ("Åse", "Bringsén", "ase@fk.example"),
         ("Özlem", "Yildiz", "ozlem.yildiz@norrmark.example"),
     ]
-    assert {row["role"] for row in found} == {None}
-    assert "role" in found[0].doubts
-    assert "family_name" in found[3].faults
-    assert "Mirjam" not in found[0].read
+    assert {row["role"] for row in person_rows} == {None}
+    assert "role" in person_rows[0].doubts
+    assert "family_name" in person_rows[3].faults
+    assert "Mirjam" not in person_rows[0].read
 
 
 @pytest.mark.parametrize(
@@ -145,7 +147,7 @@ def test_an_address_line_from_outlook_gives_names_and_addresses_and_guesses_noth
     ],
 )
 def test_a_term_is_read_where_it_is_said_and_marked_where_it_is_not(text, first, last, unsure):
-    (row,) = rows(text)
+    (row,) = parse_rows(text)
 
     days = [day and date.fromisoformat(day) for day in (first, last)]
     assert [row["valid_from"], row["valid_to"]] == days
@@ -163,21 +165,21 @@ def test_a_term_is_read_where_it_is_said_and_marked_where_it_is_not(text, first,
 def test_bare_years_follow_the_term_of_office_or_are_asked_about(years, first, last):
     context = replace(KNOWN, term_starts="04-01", today=date(2027, 2, 10))
 
-    (row,) = KIND.rows(as_pasted(f"Styrelsen {years}\nÅsa Ek, ledamot"), context)
+    (row,) = KIND.rows(read_pasted_text(f"Styrelsen {years}\nÅsa Ek, ledamot"), context)
 
     assert (row["valid_from"], row["valid_to"]) == (first, last)
     assert ("valid_from" in row.faults) is (first is None)
 
 
-def test_other_bodies_auditors_the_office_and_those_who_have_left_are_told_apart():
-    found = rows(
+def test_other_bodies_auditors_office_and_former_members_are_distinguished():
+    person_rows = parse_rows(
         "Styrelsen\nÅsa Ek, ledamot och 2:e vice ordförande, Björkå\nVakant, ersättare, AF\n"
         "LSG:\nBo Alm, gruppmedlem\nRevisorer\nEva Lund, Region Norrmark\n"
         "Kansli:\nTuva Lindelöf, förbundschef\nAvgångna\nUlf Ro, ledamot"
     )
 
     assert [
-        (r.group, r["body"], r["role"], r["member_organisation"], r.left_out) for r in found
+        (r.group, r["body"], r["role"], r["member_organisation"], r.left_out) for r in person_rows
     ] == [
         ("seats", "Styrelsen", "regular", "Björkå kommun", False),
         ("vacant", "Styrelsen", "substitute", "Arbetsförmedlingen", False),
@@ -186,29 +188,29 @@ def test_other_bodies_auditors_the_office_and_those_who_have_left_are_told_apart
         ("seats", "", "director", "", False),
         ("seats", "Styrelsen", "regular", "", True),
     ]
-    assert "Andre vice" in found[0].doubts["role"]
+    assert "Andre vice" in person_rows[0].doubts["role"]
 
 
-def test_a_role_that_is_not_known_is_kept_as_it_stands_and_has_to_be_chosen():
-    (row,) = rows("Namn;Uppdrag;Ersättare\nÅsa Ek;Kassör;")
-    (ticked,) = rows("Namn;Ordinarie;Ersättare\nÅsa Ek;;x")
+def test_unknown_role_is_kept_verbatim_and_must_be_chosen():
+    (row,) = parse_rows("Namn;Uppdrag;Ersättare\nÅsa Ek;Kassör;")
+    (ticked,) = parse_rows("Namn;Ordinarie;Ersättare\nÅsa Ek;;x")
 
     assert row.unread == {"role": "Kassör"}
     assert ticked["role"] == "substitute"
 
 
 def test_a_bare_list_of_names_is_read():
-    assert [one["family_name"] for one in seats("Åsa Ek\nAlm, Bo")] == ["Ek", "Alm"]
+    assert [seat["family_name"] for seat in parse_seats("Åsa Ek\nAlm, Bo")] == ["Ek", "Alm"]
 
 
-def test_three_words_are_parted_by_the_address_or_marked():
+def test_three_word_name_is_split_by_the_email_or_flagged():
     assert split_name("Mirjam Haddad Lind", "mirjam.hl@af.example") == (
         "Mirjam",
         "Haddad Lind",
         True,
     )
     assert split_name("ANNA KARIN VON EK") == ("Anna Karin", "von Ek", True)
-    assert "family_name" in rows("Anna Karin Ek, ledamot")[0].doubts
+    assert "family_name" in parse_rows("Anna Karin Ek, ledamot")[0].doubts
 
 
 @pytest.mark.parametrize(
@@ -224,7 +226,7 @@ def test_a_member_is_known_by_its_short_name(written, meant):
     assert resolve_member_name(written, KNOWN) == meant
 
 
-def test_a_row_with_tabs_that_lacks_a_cell_is_read_by_what_stands_in_it():
+def test_tabbed_row_with_a_missing_cell_is_read_by_content():
     lines = ("Namn\tTelefon\tUppdrag", "Åsa Ek\t070-174 06 11\tOrdf.", "Bo Alm\t\tLedamot")
     source = Source("x", SourceFormat.WORD, tuple(map(SourceParagraph, lines)))
 

@@ -7,15 +7,15 @@ import pytest
 from app.association.register.domain import parse_foreign_number
 from app.site.imports.domain.rows import Context, list_included_rows
 from app.site.imports.services.register import KIND
-from tests.factories.moving import as_pasted
+from tests.factories.moving import read_pasted_text
 
 
-def rows(text: str):
-    return KIND.rows(as_pasted(text), Context())
+def parse_rows(text: str):
+    return KIND.rows(read_pasted_text(text), Context())
 
 
-def told(text: str):
-    return KIND.as_json(rows(text))
+def parse_json(text: str):
+    return KIND.as_json(parse_rows(text))
 
 
 @pytest.mark.parametrize(
@@ -31,15 +31,15 @@ def told(text: str):
     ],
 )
 def test_numbers_are_kept_and_the_next_one_follows(first, last, following):
-    found = told(
+    parsed = parse_json(
         f"Dnr;Datum;I/U;Ärende\n{first};2025-01-15;Uppr;Plan\n{last};2025-02-01;Uppr;Budget"
     )
 
-    assert [one["number"] for one in found["cases"]] == [first, last]
-    assert found["next_number"] == following
+    assert [case["number"] for case in parsed["cases"]] == [first, last]
+    assert parsed["next_number"] == following
 
 
-def test_what_has_no_year_is_no_number_of_a_series():
+def test_number_without_a_year_is_not_part_of_a_series():
     assert parse_foreign_number("7/123", 2025) is None
     assert parse_foreign_number("Protokoll 2025-02-14", 2025) is None
 
@@ -70,7 +70,7 @@ def test_what_has_no_year_is_no_number_of_a_series():
 def test_the_same_case_in_other_layouts(text):
     record = {"counterpart": "Tallvik"}
 
-    assert told(text)["cases"] == [
+    assert parse_json(text)["cases"] == [
         {
             "number": "2025-02",
             "heading": "Ansökan",
@@ -85,12 +85,12 @@ def test_the_same_case_in_other_layouts(text):
     ]
 
 
-def test_what_cannot_be_read_is_marked_and_its_text_kept():
+def test_unparsable_values_are_flagged_and_their_text_kept():
     text = (
         "Dnr;Ärende;Handling;Datum;Typ;Motpart;Sekr;Status\n2025-1;Plan;Brev;i våras;Fax;;x;Klar\n"
         "2025-1;Budget;Svar;2025-03-01;U;;;"
     )
-    (case,) = list_included_rows(rows(text), "case")
+    (case,) = list_included_rows(parse_rows(text), "case")
     first, second = case.children
 
     assert first.unread == {"dated": "i våras", "direction": "Fax"}
@@ -99,12 +99,12 @@ def test_what_cannot_be_read_is_marked_and_its_text_kept():
 
 
 def test_a_list_without_numbers_of_cases_is_no_register():
-    assert KIND.rows(as_pasted("Namn;Datum;Typ;Ärende\nEva;2025-01-01;x;y"), Context()) == []
+    assert KIND.rows(read_pasted_text("Namn;Datum;Typ;Ärende\nEva;2025-01-01;x;y"), Context()) == []
 
 
 def test_rule_o3_secrecy_that_a_remark_speaks_of_marks_the_case():
-    found = list_included_rows(
-        rows(
+    cases = list_included_rows(
+        parse_rows(
             "Dnr;Inkom/upprättad;Från;Till;Ärende;Anmärkning\n"
             "2025-1;2025-01-02;Eva;;Begäran;Sekretess 26 kap 1 § OSL\n"
             "2025-2;2025-01-03;;Eva;Svar;Hemligt\n"
@@ -113,13 +113,17 @@ def test_rule_o3_secrecy_that_a_remark_speaks_of_marks_the_case():
         "case",
     )
 
-    assert [one["confidential"] for one in found] == [True, True, False]
-    assert found[0]["provision"] == "Sekretess 26 kap 1 § OSL"
-    assert found[1].list_children("record")[0]["direction"] == "out"
+    assert [case["confidential"] for case in cases] == [True, True, False]
+    assert cases[0]["provision"] == "Sekretess 26 kap 1 § OSL"
+    assert cases[1].list_children("record")[0]["direction"] == "out"
 
 
-@pytest.mark.parametrize("shown", ["feb-25", "Feb-25", "1 Feb 2025", "01.02.2025", "2025-02-01"])
-def test_a_number_that_excel_has_saved_as_a_month_is_the_number_again(shown):
-    found = told(f"Dnr;Datum;I/U;Ärende\n{shown};2025-01-15;Uppr;Plan\nKSF 25;2025-01-16;Uppr;Mål")
+@pytest.mark.parametrize(
+    "excel_text", ["feb-25", "Feb-25", "1 Feb 2025", "01.02.2025", "2025-02-01"]
+)
+def test_a_number_that_excel_has_saved_as_a_month_is_the_number_again(excel_text):
+    parsed = parse_json(
+        f"Dnr;Datum;I/U;Ärende\n{excel_text};2025-01-15;Uppr;Plan\nKSF 25;2025-01-16;Uppr;Mål"
+    )
 
-    assert {one["number"] for one in found["cases"]} == {"2025-02", "KSF 25"}
+    assert {case["number"] for case in parsed["cases"]} == {"2025-02", "KSF 25"}

@@ -19,15 +19,15 @@ from app.kernel.text import parsing
 from app.kernel.text.sensitive import MASKED
 from app.site.imports import documents
 from app.site.imports.domain.headers import find_header
-from tests.factories.moving import as_pasted
+from tests.factories.moving import read_pasted_text
 
 OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
 ROWS = [["Namn", "Ort"], ["Åkerblad, Ann-Sofi", "Björkå"], ["Göran", "Älvby"]]
 
 
-def saved(thing) -> bytes:
+def to_bytes(document) -> bytes:
     file = BytesIO()
-    thing.save(file)
+    document.save(file)
     return file.getvalue()
 
 
@@ -46,7 +46,7 @@ def pdf(*lines: tuple[int, int, str]) -> bytes:
     return canvas.getpdfdata()
 
 
-def packed(name: str, content: bytes) -> bytes:
+def build_zip(name: str, content: bytes) -> bytes:
     file = BytesIO()
     with zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
         archive.writestr(name, content)
@@ -70,7 +70,7 @@ def test_text_is_the_same_table_whichever_program_wrote_it(encoding, separator, 
     assert cells(text.encode(encoding)) == ROWS
 
 
-def test_what_has_happened_to_text_on_its_way_is_undone():
+def test_double_encoding_and_csv_escapes_are_undone():
     twice = "Namn;Ort\nBjörn;Björkå".encode().decode("cp1252").encode()
 
     assert cells(twice)[1] == ["Björn", "Björkå"]
@@ -78,18 +78,18 @@ def test_what_has_happened_to_text_on_its_way_is_undone():
     assert cells(b'a;b\n\'-x;="2025-02"')[1] == ["-x", "2025-02"]
 
 
-def test_the_head_is_found_under_titles_by_any_of_its_names_and_only_once():
+def test_header_is_found_under_titles_by_any_synonym_and_only_once():
     text = "Lista;\nUppdaterad;i går\nE-POST (arbete);Fr.o.m.\na;b\nE-POST (arbete);Fr.o.m.\nc"
     synonyms = {"email": ("mejl", "e-post"), "from": ("from",)}
 
-    head = find_header(as_pasted(text).separated, synonyms)
+    head = find_header(read_pasted_text(text).separated, synonyms)
 
-    assert [(head.text(one, "email"), head.text(one, "from")) for one in head.below] == [
+    assert [(head.text(row, "email"), head.text(row, "from")) for row in head.below] == [
         ("a", "b"),
         ("c", ""),
     ]
     assert [line.number for line in head.above] == [1, 2]
-    assert find_header(as_pasted("a;b").separated, synonyms) is None
+    assert find_header(read_pasted_text("a;b").separated, synonyms) is None
 
 
 def test_a_workbook_gives_what_is_shown_and_what_is_stored():
@@ -101,14 +101,14 @@ def test_a_workbook_gives_what_is_shown_and_what_is_stored():
     sheet["B2"] = "x"
     sheet.merge_cells("A1:A2")
 
-    first, second = documents.read_source("x", saved(book)).tables[0].lines
+    first, second = documents.read_source("x", to_bytes(book)).tables[0].lines
 
     assert first.filled == ["2025-02", "007", "1,5", "Ja", "09:00", "13:00", "2025-02-01 12:00"]
     assert first.at(0).value == date(2025, 2, 1)
     assert second.filled == ["2025-02", "x"]
 
 
-def test_words_numbers_are_written_out_and_its_bold_is_seen():
+def test_word_numbering_labels_and_bold_are_read():
     document = docx.Document()
     levels = (("upperRoman", "§ %1"), ("lowerLetter", "%1.%2)"))
     numbering = document.part.numbering_part.element
@@ -127,12 +127,15 @@ def test_words_numbers_are_written_out_and_its_bold_is_seen():
     document.add_heading("Rubrik")
     document.sections[0].header.paragraphs[0].text = "Sidhuvud"
 
-    source = documents.read_source("x.dotx", saved(document))
+    source = documents.read_source("x.dotx", to_bytes(document))
 
     labels = ["§ IV", "IV.a)", "IV.b)", "§ V", "V.a)", ""]
-    assert [one.label for one in source.paragraphs] == labels
-    assert [(one.bold, one.heading) for one in source.paragraphs[-2:]] == [(0, 0), (1, 1)]
-    assert [one.text for one in source.margins] == ["Sidhuvud"]
+    assert [paragraph.label for paragraph in source.paragraphs] == labels
+    assert [(paragraph.bold, paragraph.heading) for paragraph in source.paragraphs[-2:]] == [
+        (0, 0),
+        (1, 1),
+    ]
+    assert [paragraph.text for paragraph in source.margins] == ["Sidhuvud"]
 
 
 def test_a_pdf_gives_lines_with_tabs_for_gaps():
@@ -140,7 +143,7 @@ def test_a_pdf_gives_lines_with_tabs_for_gaps():
         "x", pdf((50, 0, "§ 1 Öppnande"), (50, 30, "Tid"), (200, 30, "kl. 9"))
     )
 
-    assert [(one.text, one.bold) for one in source.paragraphs] == [
+    assert [(paragraph.text, paragraph.bold) for paragraph in source.paragraphs] == [
         ("§ 1 Öppnande", True),
         ("Tid\tkl. 9", False),
     ]
@@ -170,10 +173,14 @@ def locked_pdf() -> bytes:
         ("a.csv", lambda: b" \n", "moving_in.empty"),
         ("a.csv", lambda: bytes(26 * 1024 * 1024), "documents.too_large"),
         ("a.csv", lambda: b"a\n" * 20_001, "moving_in.too_long"),
-        ("a.docx", lambda: packed("word/document.xml", bytes(51 * 1024**2)), "moving_in.too_long"),
+        (
+            "a.docx",
+            lambda: build_zip("word/document.xml", bytes(51 * 1024**2)),
+            "moving_in.too_long",
+        ),
         ("a.doc", lambda: OLE, "moving_in.other_format"),
         ("a.xls", lambda: b"<html><table>", "moving_in.other_format"),
-        ("a.ods", lambda: packed("content.xml", b"<a/>"), "moving_in.other_format"),
+        ("a.ods", lambda: build_zip("content.xml", b"<a/>"), "moving_in.other_format"),
         ("a.xlsx", lambda: OLE + "EncryptedPackage".encode("utf-16-le"), "documents.locked"),
         ("a.pdf", locked_pdf, "documents.locked"),
         ("a.pdf", lambda: b"%PDF-1.7 cut", "moving_in.not_a_document"),
@@ -182,7 +189,7 @@ def locked_pdf() -> bytes:
         ("a.png", lambda: b"\x89PNG", "moving_in.picture"),
     ],
 )
-def test_what_cannot_be_read_is_refused_with_its_cause(name, content, code):
+def test_unreadable_file_is_refused_with_its_cause(name, content, code):
     with pytest.raises(DomainError, match=code):
         documents.read_source(name, content())
 
@@ -203,7 +210,7 @@ def test_a_telephone_number_is_written_one_way(typed, meant):
 
 
 @pytest.mark.parametrize("typed", ["växeln", "7,02E+08", "123"])
-def test_what_is_no_telephone_number_is_not_made_one(typed):
+def test_invalid_telephone_number_is_rejected(typed):
     with pytest.raises(parsing.ParseError):
         parsing.parse_phone(typed)
 
@@ -224,6 +231,6 @@ def test_a_cell_is_read_as_its_program_meant_it(written, read):
     assert cells(";".join(written).encode()) == [read or written]
 
 
-def test_a_packed_folder_is_to_be_unpacked():
+def test_zip_archive_is_refused():
     with pytest.raises(DomainError, match="packed"):
-        documents.read_source("Protokoll.zip", packed("a.docx", b"x"))
+        documents.read_source("Protokoll.zip", build_zip("a.docx", b"x"))

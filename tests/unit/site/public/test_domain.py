@@ -41,11 +41,11 @@ def paragraph(*clauses: str, background: str = "") -> dict[str, object]:
         ([], "Ansökan"),
     ],
 )
-def test_a_decision_is_called_by_who_got_what(awards, title):
+def test_decision_title_is_the_award_headline(awards, title):
     assert format_decision_title("Ansökan", awards) == title
 
 
-def test_under_the_title_stands_who_applied_and_why_it_was_a_no():
+def test_decision_note_gives_the_applicant_and_rejection_reasons():
     rejection = NO._replace(reasons="behovet delas inte av flera parter")
 
     assert format_decision_note(["bevilja ansökan"], [PART]) == "Norsjö kommun. Odling."
@@ -62,33 +62,35 @@ def test_under_the_title_stands_who_applied_and_why_it_was_a_no():
     assert len(long) < 180
 
 
-def test_rule_gdpr_names_that_are_masked_in_the_paragraph_are_told_nowhere():
-    open_one = paragraph("bevilja Norsjö kommun medel för\u00a0insatsen Växtplats")
+def test_rule_gdpr_names_masked_in_the_paragraph_are_not_disclosed():
+    without_summary = paragraph("bevilja Norsjö kommun medel för\u00a0insatsen Växtplats")
     masked = paragraph("bevilja Norsjö kommun medel för insatsen [maskat: personuppgift]")
 
-    told = paragraph("bevilja Norsjö kommun medel för insatsen Växtplats", background="Odling")
+    with_summary = paragraph(
+        "bevilja Norsjö kommun medel för insatsen Växtplats", background="Odling"
+    )
     amount = paragraph("bevilja Norsjö kommun [maskat: sekretess] för insatsen Växtplats")
 
-    assert filter_disclosed_awards(told, [WHOLE]) == [WHOLE]
-    assert filter_disclosed_awards(open_one, [WHOLE]) == [WHOLE._replace(summary="")]
+    assert filter_disclosed_awards(with_summary, [WHOLE]) == [WHOLE]
+    assert filter_disclosed_awards(without_summary, [WHOLE]) == [WHOLE._replace(summary="")]
     assert filter_disclosed_awards(masked, [WHOLE]) == []
     assert filter_disclosed_awards(amount, [WHOLE]) == []
 
 
 @pytest.mark.parametrize(
-    ("amounts", "told"),
+    ("amounts", "expected"),
     [
         ("450 000 kronor av 600000", [PART]),
         ("450\u00a0000 kr av [maskat: sekretess]", [PART._replace(applied_ore=0)]),
         ("1 450 000 kr", []),
     ],
 )
-def test_rule_gdpr_of_a_masked_paragraph_only_the_amounts_that_stand_are_told(amounts, told):
+def test_rule_gdpr_only_unmasked_amounts_are_disclosed(amounts, expected):
     clause = f"bevilja Norsjö kommun {amounts} för Växtplats"
 
     assert (
         filter_disclosed_awards(paragraph(clause, background="Odling [maskat: sekretess]"), [PART])
-        == told
+        == expected
     )
 
 
@@ -103,11 +105,11 @@ def test_rule_gdpr_of_a_masked_paragraph_only_the_amounts_that_stand_are_told(am
         (Formality(takes_note=True, is_immediate=True), ["anteckna", "justera genast"], 0),
     ],
 )
-def test_what_a_meeting_decides_about_itself_is_left_out(formality, clauses, listed):
+def test_procedural_clauses_are_left_out(formality, clauses, listed):
     assert list_substantive_clauses(paragraph(*clauses), formality) == clauses[:listed]
 
 
-def test_rule_gdpr_masked_reasons_are_not_told_from_the_application():
+def test_rule_gdpr_masked_reasons_are_not_disclosed_from_the_application():
     rejection = NO._replace(reasons="Behovet delas inte")
     clause = "avslå ansökan från Norsjö kommun om Växtplats med motiveringen att "
 
@@ -119,7 +121,7 @@ def test_rule_gdpr_masked_reasons_are_not_told_from_the_application():
 
 
 @pytest.mark.parametrize(
-    ("period", "told"),
+    ("period", "expected"),
     [
         (AppealPeriod(date(2026, 12, 28)), Appeal("Kan överklagas till 28 dec", "current")),
         (AppealPeriod(date(2026, 12, 24)), Appeal("Sista dagen att överklaga är i dag", "warning")),
@@ -132,14 +134,14 @@ def test_rule_gdpr_masked_reasons_are_not_told_from_the_application():
         (None, Appeal()),
     ],
 )
-def test_rule_k20_the_public_is_told_until_when_it_can_appeal(period, told):
-    found = describe_appeal(period, date(2026, 12, 24), last_day_text="28 dec")
+def test_rule_k20_appeal_period_is_described_to_the_public(period, expected):
+    described = describe_appeal(period, date(2026, 12, 24), last_day_text="28 dec")
 
-    assert found == told
+    assert described == expected
 
 
-def test_a_paragraph_has_an_address_whatever_its_number_looks_like():
-    assert [format_paragraph_slug(one) for one in ("§ 62", "§ 63/2026", "Nvsf 88")] == [
+def test_any_paragraph_label_has_a_url_slug():
+    assert [format_paragraph_slug(label) for label in ("§ 62", "§ 63/2026", "Nvsf 88")] == [
         "62",
         "63-2026",
         "Nvsf-88",

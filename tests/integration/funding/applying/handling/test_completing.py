@@ -19,71 +19,73 @@ from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log
 from tests.factories.applications import create_application, full_answers
-from tests.integration.funding.applications.handling import POINTS, code
+from tests.integration.funding.applications.handling import POINTS, error_code
 
 S = ApplicationState
 
 
 class TestRequest:
-    def test_rule_o2_it_is_written_registered_and_mailed_with_the_document(
+    def test_rule_o2_request_is_written_registered_and_emailed_with_document(
         self, db_session, make, ask, outbox
     ):
-        found = make()
-        made = ask(found, message="Ring gärna.")
+        application = make()
+        request = ask(application, message="Ring gärna.")
 
-        assert (made.number, made.before_number, made.state) == (1, 1, CompletionState.OPEN)
-        assert [(p.key, p.text) for p in made.points] == POINTS
-        record = register.list_records(db_session, found.case_id)[-1]
+        assert (request.number, request.before_number, request.state) == (
+            1,
+            1,
+            CompletionState.OPEN,
+        )
+        assert [(point.key, point.text) for point in request.points] == POINTS
+        record = register.list_records(db_session, application.case_id)[-1]
         assert record.direction is RecordDirection.OUT
         assert record.content == "Begäran om komplettering, svar senast 2017-03-01"
-        assert [file.id for file in record.files] == [made.file_version_id]
+        assert [file.id for file in record.files] == [request.file_version_id]
         (mail,) = outbox()
         assert mail.recipient == "fatima@medlefors.example"
-        assert mail.attachments[0]["sha256"] == made.file_version.sha256
+        assert mail.attachments[0]["sha256"] == request.file_version.sha256
         assert "Målgrupp\nAntalet män saknas." in mail.body
-        assert f"/ansokningar/{found.id}/komplettering/1" in mail.body
-        assert files.read_content(made.file_version).startswith(b"PK")
+        assert f"/ansokningar/{application.id}/komplettering/1" in mail.body
+        assert files.read_content(request.file_version).startswith(b"PK")
 
-    def test_the_document_says_it_in_the_association_s_words(self, db_session, make, ask):
-        found = make()
-        data = ask(found).file_version.data
-        assert data["inledning"] == (
+    def test_request_document_has_intro_points_case_number_and_handler(self, db_session, make, ask):
+        application = make()
+        context = ask(application).file_version.data
+        assert context["inledning"] == (
             "För att kunna bereda ansökan behöver vi att ni kompletterar följande senast den "
             "1 mars 2017."
         )
-        assert [point["del"] for point in data["punkter"]] == ["Målgrupp", "Budget"]
-        assert data["dnr"] == found.case.number
-        assert data["handlaggare"] == "Inga Stolt"
+        assert [point["del"] for point in context["punkter"]] == ["Målgrupp", "Budget"]
+        assert context["dnr"] == application.case.number
+        assert context["handlaggare"] == "Inga Stolt"
 
     def test_only_the_pages_asked_about_are_open(self, db_session, make, ask):
-        found = make()
-        ask(found)
-        access = queries.load_access(db_session, found)
+        application = make()
+        ask(application)
+        access = queries.load_access(db_session, application)
         assert access.completion_open
         assert access.asked == {"target_group", "budget"}
         assert [key for key in ("budget", "goals") if access.can_edit_page(key)] == ["budget"]
 
-    def test_there_is_one_at_a_time(self, make, ask):
-        found = make()
-        ask(found)
+    def test_only_one_request_can_be_open(self, make, ask):
+        application = make()
+        ask(application)
         with pytest.raises(DomainError) as refusal:
-            ask(found)
-        assert code(refusal) == "completion.already_open"
+            ask(application)
+        assert error_code(refusal) == "completion.already_open"
 
-    def test_a_draft_is_not_asked_about(self, make, ask):
+    def test_completion_cannot_be_requested_for_draft(self, make, ask):
         with pytest.raises(DomainError) as refusal:
             ask(make(S.DRAFT))
-        assert code(refusal) == "completion.not_now"
+        assert error_code(refusal) == "completion.not_now"
 
-    def test_an_applicant_on_paper_gets_it_at_the_address_of_the_form(
-        self, db_session, ask, outbox
-    ):
-        found = create_application(db_session, state=S.SUBMITTED, on_paper=True)
-        ask(found)
+    def test_paper_applicant_is_emailed_at_contact_address(self, db_session, ask, outbox):
+        application = create_application(db_session, state=S.SUBMITTED, on_paper=True)
+        ask(application)
         assert [mail.recipient for mail in outbox()] == ["fatima@medlefors.example"]
         assert "Länken kräver ett konto" in outbox()[0].body
 
-    def test_one_on_paper_that_names_nobody_gets_it_at_the_organisation(
+    def test_paper_application_without_contact_is_emailed_to_organisation(
         self, db_session, ask, outbox
     ):
         answers = full_answers(organisation={"email": "info@skolan.example"}) | {"contacts": {}}
@@ -92,67 +94,71 @@ class TestRequest:
 
 
 class TestWithdrawRequest:
-    def test_the_applicant_is_told_and_the_pages_close(
+    def test_withdrawal_notifies_applicant_and_closes_sections(
         self, db_session, make, ask, office_actor, outbox
     ):
-        found = make()
-        made = ask(found)
+        application = make()
+        request = ask(application)
         completions.withdraw_request(
-            db_session, actor=office_actor, application_id=found.id, number=made.number
+            db_session, actor=office_actor, application_id=application.id, number=request.number
         )
-        assert made.state is CompletionState.WITHDRAWN
-        assert not queries.load_access(db_session, found).completion_open
+        assert request.state is CompletionState.WITHDRAWN
+        assert not queries.load_access(db_session, application).completion_open
         assert outbox()[-1].heading == "Ni behöver inte komplettera ansökan Vägen vidare"
-        assert ask(found).number == 2
+        assert ask(application).number == 2
 
-    def test_it_is_taken_back_once(self, db_session, make, ask, office_actor):
-        found = make()
-        ask(found)
-        known = {"actor": office_actor, "application_id": found.id, "number": 1}
-        completions.withdraw_request(db_session, **known)
+    def test_request_cannot_be_withdrawn_twice(self, db_session, make, ask, office_actor):
+        application = make()
+        ask(application)
+        kwargs = {"actor": office_actor, "application_id": application.id, "number": 1}
+        completions.withdraw_request(db_session, **kwargs)
         with pytest.raises(DomainError) as refusal:
-            completions.withdraw_request(db_session, **known)
-        assert code(refusal) == "transition.not_allowed"
+            completions.withdraw_request(db_session, **kwargs)
+        assert error_code(refusal) == "transition.not_allowed"
 
-    def test_what_was_written_and_not_sent_is_put_back_and_kept_in_the_log(
+    def test_unsent_changes_are_reverted_and_logged(
         self, db_session, make, ask, office_actor, applicant_actor, change
     ):
-        found = make()
-        before = queries.get_answers(db_session, found.id)
-        ask(found)
-        change(found, men=77)
+        application = make()
+        before = queries.get_answers(db_session, application.id)
+        ask(application)
+        change(application, men=77)
         completions.withdraw_request(
-            db_session, actor=office_actor, application_id=found.id, number=1
+            db_session, actor=office_actor, application_id=application.id, number=1
         )
-        assert queries.get_answers(db_session, found.id) == before
-        (kept,) = [one for one in audit_log.list_entries(db_session, found) if one.details]
-        assert kept.details["replaced"] == [["Målgrupp, Antal män", "77"]]
+        assert queries.get_answers(db_session, application.id) == before
+        (log_entry,) = [
+            entry for entry in audit_log.list_entries(db_session, application) if entry.details
+        ]
+        assert log_entry.details["replaced"] == [["Målgrupp, Antal män", "77"]]
 
-    def test_the_attachments_are_those_that_were_sent(
+    def test_withdrawal_restores_submitted_attachments(
         self, db_session, make, ask, office_actor, applicant_actor, attach, change
     ):
-        found = make()
-        ask(found, points=[("files", "Bifoga intyget.")])
-        attach(found, b"Intyg")
-        change(found, men=39)
-        completions.submit_completion(db_session, actor=applicant_actor, application_id=found.id)
-        (sent,) = list_attachments(db_session, found.id)
-
-        ask(found, points=[("files", "Bifoga planen.")])
-        sent.removed_at = kernel_clock.now()
-        added = attach(found, b"Plan")
-        completions.withdraw_request(
-            db_session, actor=office_actor, application_id=found.id, number=2
+        application = make()
+        ask(application, points=[("files", "Bifoga intyget.")])
+        attach(application, b"Intyg")
+        change(application, men=39)
+        completions.submit_completion(
+            db_session, actor=applicant_actor, application_id=application.id
         )
-        assert list(list_attachments(db_session, found.id)) == [sent]
+        (sent,) = list_attachments(db_session, application.id)
+
+        ask(application, points=[("files", "Bifoga planen.")])
+        sent.removed_at = kernel_clock.now()
+        added = attach(application, b"Plan")
+        completions.withdraw_request(
+            db_session, actor=office_actor, application_id=application.id, number=2
+        )
+        assert list(list_attachments(db_session, application.id)) == [sent]
         assert added.removed_at is not None
 
-    def test_another_number_is_not_found(self, db_session, make, ask, office_actor):
-        found = make()
-        ask(found)
+    def test_unknown_request_number_is_not_found(self, db_session, make, ask, office_actor):
+        application = make()
+        ask(application)
         with pytest.raises(NotFound):
             completions.withdraw_request(
-                db_session, actor=office_actor, application_id=found.id, number=2
+                db_session, actor=office_actor, application_id=application.id, number=2
             )
 
 
@@ -160,114 +166,130 @@ class TestAnswer:
     def test_the_earlier_version_stays_beside_the_new_one(
         self, db_session, make, ask, applicant_actor, outbox, change
     ):
-        found = make()
-        made = ask(found)
-        before = applying_queries.get_submission(db_session, found.id, 1).content["sections"][
+        application = make()
+        request = ask(application)
+        before = applying_queries.get_submission(db_session, application.id, 1).content["sections"][
             "target_group"
         ]
-        change(found, men=77)
-        completions.submit_completion(db_session, actor=applicant_actor, application_id=found.id)
+        change(application, men=77)
+        completions.submit_completion(
+            db_session, actor=applicant_actor, application_id=application.id
+        )
 
-        assert (made.state, made.answer_number) == (CompletionState.ANSWERED, 2)
-        first = applying_queries.get_submission(db_session, found.id, 1).content["sections"][
+        assert (request.state, request.answer_number) == (CompletionState.ANSWERED, 2)
+        first = applying_queries.get_submission(db_session, application.id, 1).content["sections"][
             "target_group"
         ]
-        second = applying_queries.get_submission(db_session, found.id, 2).content["sections"][
+        second = applying_queries.get_submission(db_session, application.id, 2).content["sections"][
             "target_group"
         ]
         assert first == before
         assert second == {**before, "men": 77}
-        record = register.list_records(db_session, found.case_id)[-1]
+        record = register.list_records(db_session, application.case_id)[-1]
         assert record.direction is RecordDirection.IN
         assert record.content == "Komplettering av ansökan, version 2"
         assert outbox()[-1].heading == "Kvitto: komplettering av ansökan Vägen vidare"
 
-    def test_what_must_be_there_is_there(self, db_session, make, ask, applicant_actor, change):
-        found = make()
-        ask(found)
-        change(found, men=None, women=None)
+    def test_answer_is_refused_while_required_fields_are_missing(
+        self, db_session, make, ask, applicant_actor, change
+    ):
+        application = make()
+        ask(application)
+        change(application, men=None, women=None)
         with pytest.raises(DomainError) as refusal:
             completions.submit_completion(
-                db_session, actor=applicant_actor, application_id=found.id
+                db_session, actor=applicant_actor, application_id=application.id
             )
-        assert code(refusal) == "completion.still_missing"
-        assert find_open_completion_request(db_session, found.id) is not None
+        assert error_code(refusal) == "completion.still_missing"
+        assert find_open_completion_request(db_session, application.id) is not None
 
-    def test_an_answer_changes_something(self, db_session, make, ask, applicant_actor):
-        found = make()
-        ask(found)
+    def test_answer_without_changes_is_refused(self, db_session, make, ask, applicant_actor):
+        application = make()
+        ask(application)
         with pytest.raises(DomainError) as refusal:
             completions.submit_completion(
-                db_session, actor=applicant_actor, application_id=found.id
+                db_session, actor=applicant_actor, application_id=application.id
             )
-        assert code(refusal) == "completion.nothing_changed"
+        assert error_code(refusal) == "completion.nothing_changed"
 
-    def test_rule_f5_what_the_office_let_through_does_not_stop_the_answer(
+    def test_rule_f5_overridden_parties_check_does_not_block_answer(
         self, db_session, make, ask, applicant_actor, office_actor, change
     ):
-        found = make()
+        application = make()
         intake.override_parties(
-            db_session, actor=office_actor, application_id=found.id, reason="Förstudie."
+            db_session, actor=office_actor, application_id=application.id, reason="Förstudie."
         )
-        ask(found, points=[("parties", "Skriv vad kommunen bidrar med.")])
+        ask(application, points=[("parties", "Skriv vad kommunen bidrar med.")])
         rows = full_answers()["parties"]["parties"][:1] * 2
-        change(found, "parties", parties=rows)
-        completions.submit_completion(db_session, actor=applicant_actor, application_id=found.id)
-        assert find_open_completion_request(db_session, found.id) is None
+        change(application, "parties", parties=rows)
+        completions.submit_completion(
+            db_session, actor=applicant_actor, application_id=application.id
+        )
+        assert find_open_completion_request(db_session, application.id) is None
 
     def test_without_a_request_there_is_nothing_to_answer(self, db_session, make, applicant_actor):
         with pytest.raises(DomainError) as refusal:
             completions.submit_completion(
                 db_session, actor=applicant_actor, application_id=make().id
             )
-        assert code(refusal) == "completion.none_open"
+        assert error_code(refusal) == "completion.none_open"
 
-    def test_the_office_reads_it_once(
+    def test_marking_answer_read_twice_logs_once(
         self, db_session, make, ask, applicant_actor, office_actor, change
     ):
-        found = make()
-        ask(found)
+        application = make()
+        ask(application)
         with pytest.raises(DomainError) as refusal:
-            completions.mark_read(db_session, actor=office_actor, application_id=found.id, number=1)
-        assert code(refusal) == "completion.not_answered"
+            completions.mark_read(
+                db_session, actor=office_actor, application_id=application.id, number=1
+            )
+        assert error_code(refusal) == "completion.not_answered"
 
-        change(found, men=77)
-        completions.submit_completion(db_session, actor=applicant_actor, application_id=found.id)
+        change(application, men=77)
+        completions.submit_completion(
+            db_session, actor=applicant_actor, application_id=application.id
+        )
         assert [row.answer_number for row in list_waiting_applications(db_session)] == [2]
         for _ in range(2):
-            made = completions.mark_read(
-                db_session, actor=office_actor, application_id=found.id, number=1
+            request = completions.mark_read(
+                db_session, actor=office_actor, application_id=application.id, number=1
             )
-        assert made.read_at is not None
+        assert request.read_at is not None
         assert [row.number for row in list_waiting_applications(db_session)] == [None]
-        said = [one.sentence for one in list_events(db_session, found.id)]
-        assert said.count("granskade kompletteringen") == 1
+        messages = [event.sentence for event in list_events(db_session, application.id)]
+        assert messages.count("granskade kompletteringen") == 1
 
     def test_a_new_file_is_an_answer(self, db_session, make, ask, applicant_actor, attach):
-        found = make()
-        made = ask(found, points=[("files", "Bifoga intyget.")])
-        attach(found, b"Intyg")
-        completions.submit_completion(db_session, actor=applicant_actor, application_id=found.id)
-        assert made.state is CompletionState.ANSWERED
+        application = make()
+        request = ask(application, points=[("files", "Bifoga intyget.")])
+        attach(application, b"Intyg")
+        completions.submit_completion(
+            db_session, actor=applicant_actor, application_id=application.id
+        )
+        assert request.state is CompletionState.ANSWERED
         assert (
-            applying_queries.get_submission(db_session, found.id, 2).content["files"][0]["title"]
+            applying_queries.get_submission(db_session, application.id, 2).content["files"][0][
+                "title"
+            ]
             == "Intyg"
         )
 
-    def test_lists_and_sums_follow_what_has_been_sent(
+    def test_applied_amount_changes_only_when_answer_is_sent(
         self, db_session, make, ask, applicant_actor, change
     ):
-        found = make()
-        ask(found, points=[("budget", "Sök mindre.")])
+        application = make()
+        ask(application, points=[("budget", "Sök mindre.")])
         budget = full_answers()["budget"]
-        change(found, "budget", applied={**budget["applied"], "2017": 100_000_00})
-        before = found.applied_ore
+        change(application, "budget", applied={**budget["applied"], "2017": 100_000_00})
+        before = application.applied_ore
         assert before == 600_000_00
         lowered = before - budget["applied"]["2017"] + 100_000_00
         financing = [
             *budget["financing"],
             {"financier": "Medlefors folkhögskola", "form": "own", "ore": before - lowered},
         ]
-        change(found, "budget", financing=financing)
-        completions.submit_completion(db_session, actor=applicant_actor, application_id=found.id)
-        assert found.applied_ore == lowered
+        change(application, "budget", financing=financing)
+        completions.submit_completion(
+            db_session, actor=applicant_actor, application_id=application.id
+        )
+        assert application.applied_ore == lowered

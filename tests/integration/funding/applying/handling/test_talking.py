@@ -16,7 +16,7 @@ from app.funding.applying.services import questions, submissions
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from tests.factories.applications import full_answers
-from tests.integration.funding.applications.handling import page_of
+from tests.integration.funding.applications.handling import application_url
 from tests.integration.funding.applying.applicant_acts import open_call
 
 S = ApplicationState
@@ -26,9 +26,9 @@ LATER = date(2017, 3, 15)
 @pytest.fixture
 def applicant(new_client, sign_in, fatima):
     """The applicant's browser."""
-    made = new_client()
-    sign_in(made, fatima)
-    return made
+    browser = new_client()
+    sign_in(browser, fatima)
+    return browser
 
 
 @pytest.fixture
@@ -38,132 +38,136 @@ def browser(client, sign_in, world):
     return client
 
 
-def post(browser, address, **data):
+def post(browser, url, **data):
     """Post a form, follow redirects and return the resulting HTML."""
-    return browser.post(address, data=data, follow_redirects=True).text
+    return browser.post(url, data=data, follow_redirects=True).text
 
 
-def texts(session, found):
+def list_text_records(session, application):
     """Return direction, summary and text of each plain-text record in the case."""
     return [
-        (one.direction, one.content, content_of(session, file))
-        for one in register.list_records(session, found.case_id)
-        for file in one.files
+        (record.direction, record.content, read_text_file(session, file))
+        for record in register.list_records(session, application.case_id)
+        for file in record.files
         if file.media_type == "text/plain"
     ]
 
 
-def content_of(session, file):
+def read_text_file(session, file):
     return files.read_content(stored.get_file_version(session, file.id)).decode()
 
 
 def test_a_request_is_answered_with_words_alone(applicant, browser, db_session, make, ask):
-    found = make()
-    made = ask(found)
-    page = f"{page_of(found)}/komplettering/1"
-    assert "Ingenting är ändrat" in post(applicant, f"{page}/svara", text="")
+    application = make()
+    request = ask(application)
+    url = f"{application_url(application)}/komplettering/1"
+    assert "Ingenting är ändrat" in post(applicant, f"{url}/svara", text="")
 
-    said = "Vi har inga lokaler: alla möts hos kommunen."
-    assert "Kompletteringen är skickad." in post(applicant, f"{page}/svara", text=said)
-    db_session.refresh(made)
-    assert (made.state, made.answer_text) == (CompletionState.ANSWERED, said)
-    assert said in browser.get(f"{page_of(found)}/skillnad/2").text
+    answer_text = "Vi har inga lokaler: alla möts hos kommunen."
+    assert "Kompletteringen är skickad." in post(applicant, f"{url}/svara", text=answer_text)
+    db_session.refresh(request)
+    assert (request.state, request.answer_text) == (CompletionState.ANSWERED, answer_text)
+    assert answer_text in browser.get(f"{application_url(application)}/skillnad/2").text
     registered = "Komplettering av ansökan, version 2"
-    assert texts(db_session, found) == [(RecordDirection.IN, registered, f"{said}\n")]
+    assert list_text_records(db_session, application) == [
+        (RecordDirection.IN, registered, f"{answer_text}\n")
+    ]
 
 
 def test_a_question_is_registered_answered_and_mailed(applicant, browser, db_session, make, outbox):
-    found = make()
-    page = f"{page_of(found)}/fragor"
-    assert "Väntar på svar" in post(applicant, page, text="Kan vi byta startdag?")
+    application = make()
+    url = f"{application_url(application)}/fragor"
+    assert "Väntar på svar" in post(applicant, url, text="Kan vi byta startdag?")
     assert "Svara på frågan om ansökan Vägen vidare" in browser.get("/oversikt").text
 
-    assert "Ja, skriv" in post(browser, f"{page}/1", text="Ja, skriv den nya i en komplettering.")
-    question, answer = texts(db_session, found)
+    assert "Ja, skriv" in post(browser, f"{url}/1", text="Ja, skriv den nya i en komplettering.")
+    question, answer = list_text_records(db_session, application)
     assert question == (
         RecordDirection.IN,
         "Fråga från den sökande",
         "Fatima Hadad:\n\nKan vi byta startdag?\n",
     )
     assert answer[:2] == (RecordDirection.OUT, "Svar på den sökandes fråga")
-    letter = outbox()[-1]
-    assert letter.recipient == "fatima@medlefors.example"
-    assert "Ja, skriv den nya" in letter.body
-    assert f"{page_of(found)}/fragor" in letter.body
-    assert "Frågan är besvarad." in browser.get(f"{page}/1", follow_redirects=True).text
+    email = outbox()[-1]
+    assert email.recipient == "fatima@medlefors.example"
+    assert "Ja, skriv den nya" in email.body
+    assert f"{application_url(application)}/fragor" in email.body
+    assert "Frågan är besvarad." in browser.get(f"{url}/1", follow_redirects=True).text
 
 
 def test_more_time_moves_the_last_day_of_the_completion(
     applicant, browser, db_session, make, ask, outbox
 ):
-    found = make()
-    made = ask(found)
-    page = f"{page_of(found)}/fragor"
-    early = post(applicant, page, text="Vi hinner inte.", wanted_until="2017-03-01")
+    application = make()
+    request = ask(application)
+    url = f"{application_url(application)}/fragor"
+    early = post(applicant, url, text="Vi hinner inte.", wanted_until="2017-03-01")
     assert "innebär ingen förlängning" in early
 
-    post(applicant, page, text="Ekonomen är sjuk.", wanted_until="2017-03-15")
-    form = browser.get(f"{page}/1").form()
+    post(applicant, url, text="Ekonomen är sjuk.", wanted_until="2017-03-15")
+    form = browser.get(f"{url}/1").form()
     assert form["given_until"] == "2017-03-15"
-    browser.post(f"{page}/1", data={**form, "text": "Det går bra."})
-    db_session.refresh(made)
-    assert made.due_on == LATER
+    browser.post(f"{url}/1", data={**form, "text": "Det går bra."})
+    db_session.refresh(request)
+    assert request.due_on == LATER
     assert "Ny sista dag är den 15 mars 2017." in outbox()[-1].body
 
 
-def test_a_draft_is_asked_about_before_it_has_a_case(
+def test_question_about_draft_is_registered_on_submission(
     applicant, browser, db_session, make, applicant_actor
 ):
     call = open_call(db_session, closes_on=date(2017, 2, 28))
-    found = make(S.DRAFT, call_id=call.id, answers=full_answers())
-    page = f"{page_of(found)}/fragor"
-    post(applicant, page, text="Får två kommuner söka ihop?", wanted_until="2017-03-15")
-    assert browser.get(page_of(found)).status_code == 404
-    post(browser, f"{page}/1", text="Ja.", given_until="2017-03-15")
-    db_session.refresh(found)
-    assert found.reopened_until == LATER
+    draft = make(S.DRAFT, call_id=call.id, answers=full_answers())
+    url = f"{application_url(draft)}/fragor"
+    post(applicant, url, text="Får två kommuner söka ihop?", wanted_until="2017-03-15")
+    assert browser.get(application_url(draft)).status_code == 404
+    post(browser, f"{url}/1", text="Ja.", given_until="2017-03-15")
+    db_session.refresh(draft)
+    assert draft.reopened_until == LATER
 
-    submissions.submit_application(db_session, actor=applicant_actor, application_id=found.id)
-    contents = [one[1] for one in texts(db_session, found)]
+    submissions.submit_application(db_session, actor=applicant_actor, application_id=draft.id)
+    contents = [record[1] for record in list_text_records(db_session, draft)]
     assert contents == ["Fråga från den sökande", "Svar på den sökandes fråga"]
 
 
 def test_others_neither_read_nor_ask(new_client, sign_in, db_session, make, world):
-    found = make()
+    application = make()
     stranger = new_client()
     sign_in(stranger, world.chair)
-    assert stranger.get(f"{page_of(found)}/fragor").status_code in {403, 404}
-    assert questions.find_current_deadline(db_session, found) is None
+    assert stranger.get(f"{application_url(application)}/fragor").status_code in {403, 404}
+    assert questions.find_current_deadline(db_session, application) is None
 
 
 def test_the_office_answers_and_does_not_ask(browser, make):
-    page = f"{page_of(make())}/fragor"
+    page = f"{application_url(make())}/fragor"
     assert browser.post(page, data={"text": "Hej"}).status_code == 404
 
 
-def test_what_cannot_be_answered_is_refused(db_session, make, applicant_actor, world):
-    found = make(S.DRAFT, call_id=open_call(db_session).id, answers=full_answers())
-    asked = questions.ask_question(
-        db_session, actor=applicant_actor, application_id=found.id, text="När?"
+def test_invalid_answers_to_question_are_refused(db_session, make, applicant_actor, world):
+    draft = make(S.DRAFT, call_id=open_call(db_session).id, answers=full_answers())
+    question = questions.ask_question(
+        db_session, actor=applicant_actor, application_id=draft.id, text="När?"
     )
     answer = partial(
         questions.answer_question,
         db_session,
         actor=world.actor(world.director, Role.DIRECTOR),
-        application_id=found.id,
-        question_id=asked.id,
+        application_id=draft.id,
+        question_id=question.id,
         text="I mars.",
     )
 
-    def refusal(**values):
+    def refusal_code(**values):
         with pytest.raises(DomainError) as refused:
             answer(**values)
         return refused.value.code
 
-    assert refusal(text=" ") == "question.empty"
-    assert refusal(given_until=date(2017, 2, 14)) == "question.day_over"
-    submissions.submit_application(db_session, actor=applicant_actor, application_id=found.id)
-    assert [one[1] for one in texts(db_session, found)] == ["Fråga från den sökande"]
-    assert refusal(given_until=LATER) == "question.nothing_to_extend"
+    assert refusal_code(text=" ") == "question.empty"
+    assert refusal_code(given_until=date(2017, 2, 14)) == "question.day_over"
+    submissions.submit_application(db_session, actor=applicant_actor, application_id=draft.id)
+    assert [record[1] for record in list_text_records(db_session, draft)] == [
+        "Fråga från den sökande"
+    ]
+    assert refusal_code(given_until=LATER) == "question.nothing_to_extend"
     answer()
-    assert refusal() == "question.answered"
+    assert refusal_code() == "question.answered"

@@ -10,12 +10,12 @@ from app.funding.applying.services import completions
 from app.kernel.core.actor import Role
 from app.kernel.core.hooks import sort_tasks, tasks
 from tests.factories.people import create_login, create_person, create_seat
-from tests.integration.funding.applications.handling import DUE, page_of
+from tests.integration.funding.applications.handling import DUE, application_url
 
 S = ApplicationState
 
 
-class TestWhoMay:
+class TestPermissions:
     ACTS = (
         "registrera",
         "avskriv",
@@ -28,8 +28,8 @@ class TestWhoMay:
 
     @pytest.mark.parametrize("who", ["applicant", "chair", "member", "auditor", "stranger"])
     def test_only_the_office_handles(self, as_user, db_session, world, make, ask, fatima, who):
-        found = make()
-        ask(found)
+        application = make()
+        ask(application)
         stranger = create_login(
             db_session, create_person(db_session, "Sven Främling", email="sven@annat.example")
         )
@@ -43,41 +43,45 @@ class TestWhoMay:
         }
         browser = as_user(users[who])
         for act in self.ACTS:
-            answer = browser.post(f"{page_of(found)}/{act}", data={"reason": "Nej."})
-            assert answer.status_code in {403, 404}, act
-        assert found.state is S.SUBMITTED
-        assert find_open_completion_request(db_session, found.id) is not None
+            response = browser.post(
+                f"{application_url(application)}/{act}", data={"reason": "Nej."}
+            )
+            assert response.status_code in {403, 404}, act
+        assert application.state is S.SUBMITTED
+        assert find_open_completion_request(db_session, application.id) is not None
 
     def test_only_the_applicant_answers(self, as_user, db_session, world, make, ask, change):
-        found = make()
-        ask(found)
-        change(found, men=77)
-        for who in (world.administrator, world.director, world.chair, world.auditor):
-            answer = as_user(who).post(f"{page_of(found)}/komplettering/1/svara")
-            assert answer.status_code in {403, 404}, who.email
-        assert find_open_completion_request(db_session, found.id) is not None
+        application = make()
+        ask(application)
+        change(application, men=77)
+        for user in (world.administrator, world.director, world.chair, world.auditor):
+            response = as_user(user).post(f"{application_url(application)}/komplettering/1/svara")
+            assert response.status_code in {403, 404}, user.email
+        assert find_open_completion_request(db_session, application.id) is not None
 
     def test_another_applicant_finds_nothing(self, as_user, db_session, make, ask):
-        found = make()
-        ask(found)
+        application = make()
+        ask(application)
         person = create_person(db_session, "Sven Främling", email="sven@annat.example")
         create_seat(db_session, person, Role.APPLICANT)
         other = as_user(create_login(db_session, person))
         for page in ("", "/komplettering/1", "/skillnad/2"):
-            assert other.get(f"{page_of(found)}{page}").status_code == 404, page
+            assert other.get(f"{application_url(application)}{page}").status_code == 404, page
 
     @pytest.mark.parametrize("number", ["0", "99999999999999999999"])
     def test_a_number_that_no_row_can_have_is_not_found(self, office, make, number):
         assert office.get(f"/ansokningar/{number}").status_code == 404
-        assert office.get(f"{page_of(make())}/komplettering/{number}").status_code == 404
+        assert office.get(f"{application_url(make())}/komplettering/{number}").status_code == 404
 
 
 class TestTasks:
-    def todo(self, db_session, actor, day) -> list[tuple[str, str, bool]]:
-        found = sort_tasks([t for many in tasks(db_session, actor, day) for t in many])
+    def list_application_tasks(self, db_session, actor, day) -> list[tuple[str, str, bool]]:
+        sorted_tasks = sort_tasks(
+            [task for task_group in tasks(db_session, actor, day) for task in task_group]
+        )
         return [
             (task.text, task.due.isoformat() if task.due else "", task.is_overdue(day))
-            for task in found
+            for task in sorted_tasks
             if "/ansokningar/" in task.href
         ]
 
@@ -87,9 +91,13 @@ class TestTasks:
         clock.stop("2017-02-17 16:00")  # a Friday
         make()
         with app.test_request_context():
-            known = self.todo(db_session, office_actor, DUE.replace(month=2, day=20))
-            late = self.todo(db_session, office_actor, DUE.replace(month=2, day=21))
-        assert known == [("Registrera ansökan Vägen vidare", "2017-02-20", False)]
+            on_time = self.list_application_tasks(
+                db_session, office_actor, DUE.replace(month=2, day=20)
+            )
+            late = self.list_application_tasks(
+                db_session, office_actor, DUE.replace(month=2, day=21)
+            )
+        assert on_time == [("Registrera ansökan Vägen vidare", "2017-02-20", False)]
         assert late[0][2]
 
     def test_an_overdue_completion_is_late_at_the_office(
@@ -97,22 +105,22 @@ class TestTasks:
     ):
         ask(make(S.REGISTERED))
         with app.test_request_context():
-            assert self.todo(db_session, office_actor, DUE) == []
-            late = self.todo(db_session, office_actor, DUE.replace(day=2))
+            assert self.list_application_tasks(db_session, office_actor, DUE) == []
+            late = self.list_application_tasks(db_session, office_actor, DUE.replace(day=2))
         assert late == [("Kompletteringen av Vägen vidare har inte kommit", "2017-03-01", True)]
 
     def test_an_answer_waits_for_the_office(
         self, app, db_session, make, ask, office_actor, fatima, world, change
     ):
-        found = make(S.REGISTERED)
-        ask(found)
-        change(found, men=77)
+        application = make(S.REGISTERED)
+        ask(application)
+        change(application, men=77)
         completions.submit_completion(
-            db_session, actor=world.actor(fatima, Role.APPLICANT), application_id=found.id
+            db_session, actor=world.actor(fatima, Role.APPLICANT), application_id=application.id
         )
         with app.test_request_context():
-            known = self.todo(db_session, office_actor, DUE)
-        assert known == [("Granska kompletteringen av Vägen vidare", "2017-02-16", True)]
+            office_tasks = self.list_application_tasks(db_session, office_actor, DUE)
+        assert office_tasks == [("Granska kompletteringen av Vägen vidare", "2017-02-16", True)]
 
     def test_the_applicant_is_asked_and_nobody_else(
         self, app, db_session, make, ask, fatima, world
@@ -121,7 +129,9 @@ class TestTasks:
         me = world.actor(fatima, Role.APPLICANT)
         chair = world.actor(world.chair, Role.CHAIR)
         with app.test_request_context():
-            assert ("Komplettera ansökan Vägen vidare", "2017-03-01", False) in self.todo(
-                db_session, me, DUE
-            )
-            assert self.todo(db_session, chair, DUE) == []
+            assert (
+                "Komplettera ansökan Vägen vidare",
+                "2017-03-01",
+                False,
+            ) in self.list_application_tasks(db_session, me, DUE)
+            assert self.list_application_tasks(db_session, chair, DUE) == []

@@ -9,7 +9,7 @@ from app.funding.applying.services import completions
 from app.funding.casework.services import intake
 from app.kernel.core.actor import Role
 from tests.factories.applications import full_answers
-from tests.integration.funding.applications.handling import page_of
+from tests.integration.funding.applications.handling import application_url
 
 S = ApplicationState
 
@@ -26,21 +26,21 @@ class TestWorkspace:
     def test_the_office_sees_where_it_is_and_the_one_next_step(
         self, office, make, state, word, next_step
     ):
-        page = office.get(page_of(make(state)))
+        page = office.get(application_url(make(state)))
         assert page.heading == "Vägen vidare"
         assert word in page.words
         assert next_step in page.words
         assert "Begär komplettering" in page.words
 
     @pytest.mark.parametrize("state", [s for s in S if s is not S.DRAFT])
-    def test_every_state_is_a_sound_page(self, office, make, state):
-        page = office.get(page_of(make(state)))
+    def test_page_renders_in_every_state(self, office, make, state):
+        page = office.get(application_url(make(state)))
         for label in ("Utkast", "Beredning", "Överens\u00adkommelse", "Händelser"):
             assert label in page.words
 
-    def test_it_holds_the_application_in_short_and_the_answers(self, office, make):
-        words = office.get(page_of(make())).words
-        for said in (
+    def test_page_shows_summary_and_answers(self, office, make):
+        words = office.get(application_url(make())).words
+        for expected_text in (
             "Medlefors folkhögskola",
             "Sökt belopp per år",
             "600 000 kr",
@@ -49,11 +49,11 @@ class TestWorkspace:
             "Fatima Hadad",
             "Version 1",
         ):
-            assert said in words
+            assert expected_text in words
 
-    def test_what_is_missing_leads_to_the_answers(self, office, make):
-        found = make(answers=full_answers(target_group={"men": None}))
-        page = office.get(page_of(found))
+    def test_missing_answers_link_to_their_section(self, office, make):
+        application = make(answers=full_answers(target_group={"men": None}))
+        page = office.get(application_url(application))
         assert "Målgrupp: Fyll i ”Antal män”." in page.words
         assert 'href="#del-target_group"' in page.text
         assert 'id="del-target_group"' in page.text
@@ -61,183 +61,193 @@ class TestWorkspace:
     def test_what_is_being_completed_is_not_shown_before_it_is_sent(
         self, office, db_session, make, ask, fatima, world, change
     ):
-        found = make()
-        ask(found, points=[("need", "Beskriv behovet.")])
-        change(found, "need", need="Halvskrivet om behovet.")
-        assert "Halvskrivet" not in office.get(page_of(found)).words
+        application = make()
+        ask(application, points=[("need", "Beskriv behovet.")])
+        change(application, "need", need="Halvskrivet om behovet.")
+        assert "Halvskrivet" not in office.get(application_url(application)).words
         completions.submit_completion(
-            db_session, actor=world.actor(fatima, Role.APPLICANT), application_id=found.id
+            db_session, actor=world.actor(fatima, Role.APPLICANT), application_id=application.id
         )
-        assert "Halvskrivet" in office.get(page_of(found)).words
+        assert "Halvskrivet" in office.get(application_url(application)).words
 
-    def test_attachments_are_those_that_were_sent_until_the_completion_is(
+    def test_office_sees_submitted_attachments_until_completion_is_sent(
         self, office, applicant, make, ask, attach, answer
     ):
-        found = make()
-        ask(found, points=[("files", "Bifoga avtalet.")])
-        sent = attach(found, b"Gammalt avtal")
-        answer(found)
-        ask(found, points=[("files", "Byt avtalet.")])
-        sent.removed_at, unsent = sent.added_at, attach(found, b"Nytt avtal")
-        old, new = (f"{page_of(found)}/bilagor/{one.id}" for one in (sent, unsent))
-        page = office.get(page_of(found)).text
+        application = make()
+        ask(application, points=[("files", "Bifoga avtalet.")])
+        sent = attach(application, b"Gammalt avtal")
+        answer(application)
+        ask(application, points=[("files", "Byt avtalet.")])
+        sent.removed_at, unsent = sent.added_at, attach(application, b"Nytt avtal")
+        old, new = (
+            f"{application_url(application)}/bilagor/{attachment.id}"
+            for attachment in (sent, unsent)
+        )
+        page = office.get(application_url(application)).text
         assert (old in page, new in page) == (True, False)
         assert (office.get(old).status_code, office.get(new).status_code) == (200, 404)
         assert applicant.get(new).status_code == 200
-        answer(found)
+        answer(application)
         assert (office.get(old).status_code, office.get(new).status_code) == (404, 200)
 
-    def test_rule_f5_what_the_office_let_through_is_not_missing(
+    def test_rule_f5_overridden_parties_check_is_not_listed_as_missing(
         self, office, db_session, make, office_actor
     ):
-        one_slag = full_answers()["parties"]["parties"][:1] * 2
-        found = make(answers=full_answers(parties={"parties": one_slag}))
-        assert "Minst två slags parter" in office.get(page_of(found)).words
+        same_type_parties = full_answers()["parties"]["parties"][:1] * 2
+        application = make(answers=full_answers(parties={"parties": same_type_parties}))
+        assert "Minst två slags parter" in office.get(application_url(application)).words
         intake.override_parties(
-            db_session, actor=office_actor, application_id=found.id, reason="Förstudie."
+            db_session, actor=office_actor, application_id=application.id, reason="Förstudie."
         )
-        words = office.get(page_of(found)).words
+        words = office.get(application_url(application)).words
         assert "Minst två slags parter" not in words
         assert "Förstudie." in words
 
     def test_rule_o1_what_is_not_registered_in_time_is_late(self, as_user, world, make, clock):
-        found = make()
+        application = make()
         office = as_user(world.administrator)
-        assert "skulle ha registrerats" not in office.get(page_of(found)).words
+        assert "skulle ha registrerats" not in office.get(application_url(application)).words
         clock.stop("2017-02-17 09:00")
-        words = as_user(world.administrator).get(page_of(found)).words
+        words = as_user(world.administrator).get(application_url(application)).words
         assert "Ansökan skulle ha registrerats senast 2017-02-16" in words
 
-    def test_the_case_and_the_application_lead_to_each_other(self, office, make):
-        found = make()
-        shown = office.get(page_of(found))
-        (case,) = [a for a in shown.tree.iter("a") if a.text == found.case.number]
-        assert office.get(case.get("href")).location == f"/diarium/{found.case_id}"
-        page = office.get(f"/diarium/{found.case_id}")
-        assert f'href="{page_of(found)}"' in page.text
+    def test_case_and_application_link_to_each_other(self, office, make):
+        application = make()
+        response = office.get(application_url(application))
+        (case,) = [a for a in response.tree.iter("a") if a.text == application.case.number]
+        assert office.get(case.get("href")).location == f"/diarium/{application.case_id}"
+        page = office.get(f"/diarium/{application.case_id}")
+        assert f'href="{application_url(application)}"' in page.text
         assert "Medlefors folkhögskola" in page.words
 
-    def test_the_decision_is_told_when_it_is_attested(self, office, make):
-        words = office.get(page_of(make(S.DECIDED, outcome=ApplicationOutcome.REJECTED))).words
+    def test_decision_is_shown_once_attested(self, office, make):
+        words = office.get(
+            application_url(make(S.DECIDED, outcome=ApplicationOutcome.REJECTED))
+        ).words
         assert "Avslagen" in words
         assert "§ 62" in words
 
     def test_the_board_sees_it_from_the_agenda_on_and_only_reads(
         self, as_user, db_session, world, make
     ):
-        board, found = as_user(world.chair), make(S.READY_FOR_BOARD)
-        assert board.get(page_of(found)).status_code == 404
-        found.state = S.ON_AGENDA
-        page = board.get(page_of(found))
+        board, application = as_user(world.chair), make(S.READY_FOR_BOARD)
+        assert board.get(application_url(application)).status_code == 404
+        application.state = S.ON_AGENDA
+        page = board.get(application_url(application))
         assert page.heading == "Vägen vidare"
         for act in ("Avskriv", "reserverat", "Det här saknas", "Begär komplettering"):
             assert act not in page.words
 
     def test_the_auditor_reads_what_has_been_sent(self, as_user, world, make):
         auditor = as_user(world.auditor)
-        assert auditor.get(page_of(make())).heading == "Vägen vidare"
-        assert auditor.get(page_of(make(S.DRAFT))).status_code == 404
+        assert auditor.get(application_url(make())).heading == "Vägen vidare"
+        assert auditor.get(application_url(make(S.DRAFT))).status_code == 404
 
     def test_a_draft_is_its_writers_own_except_on_paper(self, office, make):
-        assert office.get(page_of(make(S.DRAFT))).status_code == 404
-        page = office.get(page_of(make(S.DRAFT, on_paper=True)))
+        assert office.get(application_url(make(S.DRAFT))).status_code == 404
+        page = office.get(application_url(make(S.DRAFT, on_paper=True)))
         assert page.heading == "Vägen vidare"
 
-    def test_the_number_of_questions_does_not_grow_with_what_it_holds(
+    def test_query_count_does_not_grow_with_completion_requests(
         self, office, db_session, make, ask, counting, office_actor
     ):
-        found = make()
-        office.get(page_of(found))
+        application = make()
+        office.get(application_url(application))
         with counting() as alone:
-            office.get(page_of(found))
+            office.get(application_url(application))
         for _ in range(3):
-            made = ask(found)
+            request = ask(application)
             completions.withdraw_request(
-                db_session, actor=office_actor, application_id=found.id, number=made.number
+                db_session, actor=office_actor, application_id=application.id, number=request.number
             )
-        ask(found)
+        ask(application)
         with counting() as more:
-            office.get(page_of(found))
+            office.get(application_url(application))
         assert len(more) <= len(alone) + 1  # the points of the requests
         assert len(alone) <= 28
 
 
 class TestActs:
     def test_the_office_registers_it(self, office, db_session, make):
-        found = make()
-        page = office.get(page_of(found))
-        office.post(f"{page_of(found)}/registrera", data=page.form(f"{page_of(found)}/registrera"))
-        assert "Ansökan är registrerad." in office.get(page_of(found)).words
+        application = make()
+        page = office.get(application_url(application))
+        office.post(
+            f"{application_url(application)}/registrera",
+            data=page.form(f"{application_url(application)}/registrera"),
+        )
+        assert "Ansökan är registrerad." in office.get(application_url(application)).words
 
     def test_a_refusal_is_said_on_the_page(self, office, make, ask):
-        found = make()
-        ask(found)
-        office.post(f"{page_of(found)}/registrera")
-        assert "väntar på svar" in office.get(page_of(found)).words
+        application = make()
+        ask(application)
+        office.post(f"{application_url(application)}/registrera")
+        assert "väntar på svar" in office.get(application_url(application)).words
 
     def test_the_office_dismisses_with_a_reason(self, office, make, outbox):
-        found = make()
-        address = f"{page_of(found)}/avskriv"
-        page = office.post(address, data=office.get(address).form())
+        application = make()
+        url = f"{application_url(application)}/avskriv"
+        page = office.post(url, data=office.get(url).form())
         assert page.status_code == 422
         assert "Skriv varför ansökan avskrivs." in page.words
-        answer = office.post(address, data=page.form() | {"reason": "Dubblett."})
-        assert answer.status_code == 303
-        words = office.get(page_of(found)).words
+        response = office.post(url, data=page.form() | {"reason": "Dubblett."})
+        assert response.status_code == 303
+        words = office.get(application_url(application)).words
         assert "Avskriven" in words
         assert "avskrev ansökan: Dubblett." in words
         assert len(outbox()) == 1
 
     def test_a_second_dismissal_is_refused_on_the_page(self, office, make):
-        address = f"{page_of(make(S.DISMISSED))}/avskriv"
+        address = f"{application_url(make(S.DISMISSED))}/avskriv"
         page = office.post(address, data={"reason": "Dubblett."})
         assert page.status_code == 422
         assert "Det går inte med nuvarande status" in page.words
 
     def test_the_office_counts_it_as_reserved(self, office, db_session, make):
-        found = make()
-        for answer, said in (("ja", "räknas som reserverat"), ("nej", "räknas inte längre")):
-            office.post(f"{page_of(found)}/reservera", data={"reserverad": answer})
-            assert said in office.get(page_of(found)).words
+        application = make()
+        for answer, message in (("ja", "räknas som reserverat"), ("nej", "räknas inte längre")):
+            office.post(f"{application_url(application)}/reservera", data={"reserverad": answer})
+            assert message in office.get(application_url(application)).words
         settled = make(S.CLOSED)
-        office.post(f"{page_of(settled)}/reservera", data={"reserverad": "ja"})
-        assert "redan avgjord" in office.get(page_of(settled)).words
+        office.post(f"{application_url(settled)}/reservera", data={"reserverad": "ja"})
+        assert "redan avgjord" in office.get(application_url(settled)).words
 
     def test_rule_f5_the_office_lets_a_draft_through_and_sees_only_its_name(
         self, office, db_session, make
     ):
-        found = make(S.DRAFT)
-        address = f"{page_of(found)}/parter"
-        page = office.get(address)
+        draft = make(S.DRAFT)
+        url = f"{application_url(draft)}/parter"
+        page = office.get(url)
         assert "Vägen vidare" in page.words
         assert "600 000" not in page.words
-        assert office.post(address, data=page.form()).status_code == 422
-        answer = office.post(address, data=page.form() | {"reason": "Förstudie."})
-        assert answer.headers["Location"].endswith("/parter")
-        assert "redan medgivet" in office.get(address).words
+        assert office.post(url, data=page.form()).status_code == 422
+        response = office.post(url, data=page.form() | {"reason": "Förstudie."})
+        assert response.headers["Location"].endswith("/parter")
+        assert "redan medgivet" in office.get(url).words
 
     def test_rule_f5_the_applicant_learns_where_to_turn(self, office, applicant, make):
-        one_slag = full_answers()["parties"]["parties"][:1] * 2
-        found = make(S.DRAFT, answers=full_answers(parties={"parties": one_slag}))
-        check = f"{page_of(found)}/kontroll"
-        assert f"{page_of(found)}/parter" in applicant.get(check).words
-        office.post(f"{page_of(found)}/parter", data={"reason": "Förstudie."})
+        same_type_parties = full_answers()["parties"]["parties"][:1] * 2
+        draft = make(S.DRAFT, answers=full_answers(parties={"parties": same_type_parties}))
+        check = f"{application_url(draft)}/kontroll"
+        assert f"{application_url(draft)}/parter" in applicant.get(check).words
+        office.post(f"{application_url(draft)}/parter", data={"reason": "Förstudie."})
         words = applicant.get(check).words
         assert "Uppfylls inte partskravet" not in words
         assert "Ansökan är komplett" in words
 
-    def test_rule_f5_on_paper_the_office_goes_there_at_once(self, office, make):
-        one_slag = full_answers()["parties"]["parties"][:1] * 2
-        answers = full_answers(parties={"parties": one_slag})
-        found = make(S.DRAFT, answers=answers, on_paper=True)
-        page = office.get(f"{page_of(found)}/kontroll")
-        assert f'{page_of(found)}/parter">godta ett slags part</a>' in page.text
+    def test_rule_f5_paper_draft_check_links_to_parties_override(self, office, make):
+        same_type_parties = full_answers()["parties"]["parties"][:1] * 2
+        answers = full_answers(parties={"parties": same_type_parties})
+        draft = make(S.DRAFT, answers=answers, on_paper=True)
+        page = office.get(f"{application_url(draft)}/kontroll")
+        assert f'{application_url(draft)}/parter">godta ett slags part</a>' in page.text
 
-    def test_rule_f5_of_what_is_sent_it_leads_back(self, office, make):
-        found = make()
-        answer = office.post(f"{page_of(found)}/parter", data={"reason": "Förstudie."})
-        assert answer.headers["Location"].endswith(page_of(found))
+    def test_rule_f5_override_on_submitted_application_redirects_to_it(self, office, make):
+        application = make()
+        response = office.post(
+            f"{application_url(application)}/parter", data={"reason": "Förstudie."}
+        )
+        assert response.headers["Location"].endswith(application_url(application))
 
     @pytest.mark.parametrize("state", [S.DECIDED, S.WITHDRAWN])
-    def test_rule_f5_nothing_is_let_through_afterwards(self, office, make, state):
-        assert office.get(f"{page_of(make(state))}/parter").status_code == 404
+    def test_rule_f5_override_is_unavailable_once_settled(self, office, make, state):
+        assert office.get(f"{application_url(make(state))}/parter").status_code == 404

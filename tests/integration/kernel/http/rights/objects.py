@@ -42,7 +42,7 @@ MARK_CASES = (
     "confidentiality_authority = 'Förbundet', confidentiality_marked_on = '2026-12-26'"
 )
 YEAR = 2026
-MOST = 10  # addresses of one route
+MAX_URLS_PER_ROUTE = 10  # addresses of one route
 
 
 def insert_row(session, table, **values):
@@ -158,8 +158,8 @@ def add_meeting_objects(session, director):
     record = session.execute(text("SELECT id, case_id FROM record ORDER BY id")).first()
     record_id = copy_row(session, "record", record.id, serial=999, moved_in=True)
     copy_row(session, "record_file", 1, record_id=record_id, file_version_id=pdf.id)
-    held = {"held_on": date(2015, 3, 2), "place": "", "attendance": []}
-    add("earlier_minutes", body_id=summoned.body_id, case_id=record.case_id, **held)
+    minutes_fields = {"held_on": date(2015, 3, 2), "place": "", "attendance": []}
+    add("earlier_minutes", body_id=summoned.body_id, case_id=record.case_id, **minutes_fields)
     minutes_id = session.scalar(text("SELECT max(id) FROM earlier_minutes"))
     add(
         "earlier_paragraph",
@@ -206,8 +206,10 @@ def list_findings(session):
 def list_project_rows(session):
     """Return a row of the forecast that counts one of the association's own projects."""
     rows = (row for row in read_outlook(session, YEAR).sums if row.entry and row.parts)
-    own = (row for row in rows if row.entry.item.activity and row.entry.item.activity.project_id)
-    return [{"year": YEAR, "key": row.key} for row in own][:1]
+    project_rows = (
+        row for row in rows if row.entry.item.activity and row.entry.item.activity.project_id
+    )
+    return [{"year": YEAR, "key": row.key} for row in project_rows][:1]
 
 
 _IN_MEETING = "JOIN meeting m ON m.id = x.meeting_id"
@@ -355,7 +357,7 @@ FORMS = {
 }
 
 
-def list_addresses(app, session):
+def map_urls_by_endpoint(app, session):
     """Return the paths to try for each endpoint. A POST takes the objects of its area's pages."""
     paths, page_values, posts = defaultdict(dict), defaultdict(list), []
 
@@ -368,7 +370,7 @@ def list_addresses(app, session):
     for rule in app.url_map.iter_rules():
         area = rule.endpoint.partition(".")[0], frozenset(rule.arguments - set(rule.defaults or {}))
         is_page = "GET" in rule.methods
-        maker = BY_ENDPOINT.get(rule.endpoint) or (is_page and samples.maker_of(rule))
+        maker = BY_ENDPOINT.get(rule.endpoint) or (is_page and samples.find_sampler(rule))
         if not maker:
             posts.append((rule, area))
             continue
@@ -376,6 +378,9 @@ def list_addresses(app, session):
         add(rule, rows)
         page_values[area] += rows if is_page else []
     for rule, area in posts:
-        fallback = samples.maker_of(rule)
+        fallback = samples.find_sampler(rule)
         add(rule, page_values[area] or (fallback(session) if fallback else ()))
-    return {endpoint: list(own)[:MOST] for endpoint, own in paths.items()}
+    return {
+        endpoint: list(endpoint_paths)[:MAX_URLS_PER_ROUTE]
+        for endpoint, endpoint_paths in paths.items()
+    }

@@ -8,13 +8,15 @@ from tests.support import people
 NOT_THERE = 999_999
 
 
-def invent_address(rule) -> str:
+def build_url_with_unknown_ids(rule) -> str:
     """Return an address of the route, with ids that belong to nothing."""
-    values = {name: value_of(name, converter) for name, converter in rule._converters.items()}
+    values = {
+        name: make_unknown_value(name, converter) for name, converter in rule._converters.items()
+    }
     return rule.build({k: v for k, v in values.items() if k not in (rule.defaults or {})})[1]
 
 
-def value_of(name: str, converter) -> object:
+def make_unknown_value(name: str, converter) -> object:
     """Return a value that fits in the address and, unless it is a choice, belongs to nothing."""
     match type(converter).__name__:
         case "BoundedIntConverter":
@@ -26,7 +28,7 @@ def value_of(name: str, converter) -> object:
     return "finns-inte"
 
 
-def names_something(rule) -> bool:
+def has_object_argument(rule) -> bool:
     """Say whether the address names a thing that may be missing, not only a year or a choice."""
     choices = {n for n, c in rule._converters.items() if type(c).__name__ == "AnyConverter"}
     return bool(rule.arguments - choices - {"year"})
@@ -35,14 +37,14 @@ def names_something(rule) -> bool:
 @pytest.mark.slow
 @pytest.mark.sqlite_only
 @pytest.mark.parametrize("role", [None, Role.DIRECTOR, Role.CHAIR, Role.MEMBER, Role.APPLICANT])
-def test_nothing_is_made_of_a_missing_object(client, db_session, app, role):
+def test_unknown_ids_give_neither_a_page_nor_a_server_error(client, db_session, app, role):
     people.make_association(db_session)
     if role is not None:
         people.sign_in(db_session, client, role)
     faults = {}
     for rule in app.url_map.iter_rules():
         if "GET" in rule.methods and rule.endpoint != "static":
-            status = client.get(invent_address(rule)).status_code
-            if status >= 500 or (status == 200 and names_something(rule)):
+            status = client.get(build_url_with_unknown_ids(rule)).status_code
+            if status >= 500 or (status == 200 and has_object_argument(rule)):
                 faults[rule.rule] = status
     assert faults == {}

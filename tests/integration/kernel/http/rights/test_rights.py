@@ -20,7 +20,7 @@ from app.kernel.core.actor import is_signed_in, permission
 from app.kernel.database import db
 from app.kernel.http import web
 from app.kernel.http.authz import current_actor
-from tests.conftest import prepare, settings_for
+from tests.conftest import build_settings, prepare_app
 from tests.integration.kernel.http.rights import objects
 from tests.integration.kernel.http.rights.people import (
     INVOLVED,
@@ -28,7 +28,7 @@ from tests.integration.kernel.http.rights.people import (
     add_strangers,
     find_user,
 )
-from tests.integration.kernel.http.rights.test_missing_objects import invent_address
+from tests.integration.kernel.http.rights.test_missing_objects import build_url_with_unknown_ids
 from tests.support import demonstration
 from tests.support.people import sign_in
 
@@ -75,7 +75,7 @@ class Trial:
             }
             for name, user in users.items():
                 sign_in(session, self.clients[name], user)
-            self.addresses = objects.list_addresses(app, session)
+            self.addresses = objects.map_urls_by_endpoint(app, session)
         self.actors = {name: self._read_actor(name) for name in STRANGERS}
         connection.backup(snapshot)
         self.version = self._read_version()
@@ -113,7 +113,7 @@ class Trial:
         required = self.app.view_functions[endpoint].permission
         if "anyone" in words:
             return [] if required.allows(None) else [f"{endpoint} {method}: needs a login"]
-        paths = self.addresses.get(endpoint) or [invent_address(rule)]
+        paths = self.addresses.get(endpoint) or [build_url_with_unknown_ids(rule)]
         forms = objects.FORMS.get(endpoint, [{}]) if method == "POST" else [None]
         requests = list(product(paths, forms))
 
@@ -121,7 +121,7 @@ class Trial:
             answers = ((self.ask(who, method, *request), request) for request in candidates)
             return next((answer for answer in answers if answer[0] not in REFUSALS), (None, None))
 
-        allowed = [name for name, own in STRANGERS.items() if own & words]
+        allowed = [name for name, roles in STRANGERS.items() if roles & words]
         faults = []
         for who in (*allowed, *sorted(words & INVOLVED.keys())):
             status, request = find_way_in(who, requests)
@@ -164,9 +164,9 @@ def skip_repeated_work(app, patch):
 @pytest.fixture(scope="module")
 def trial(tmp_path_factory):
     folder = tmp_path_factory.mktemp("rights")
-    url, file = demonstration.empty_file(folder)
-    app = create_app(settings_for(url, folder))
-    prepare(app)
+    url, file = demonstration.create_empty_database(folder)
+    app = create_app(build_settings(url, folder))
+    prepare_app(app)
     app.config["WTF_CSRF_METHODS"] = set()
     (folder / "files").mkdir()
     with (
@@ -185,8 +185,8 @@ def test_the_table_names_every_route_and_nothing_else(app):
     words, routes = read_table(), list_routes(app)
     assert [key for key in routes if key not in words and (key[0], "") not in words] == []
     assert {endpoint for endpoint, _ in words} == {key[0] for key in routes}
-    known = {"anyone", *INVOLVED}.union(*STRANGERS.values())
-    assert set().union(*words.values()) <= known
+    known_roles = {"anyone", *INVOLVED}.union(*STRANGERS.values())
+    assert set().union(*words.values()) <= known_roles
 
 
 @pytest.mark.slow

@@ -20,15 +20,15 @@ words = st.sampled_from(["x", "åäö 🪻", "rad ett\nrad två"])
 counts = st.none() | st.integers(0, 9)
 
 
-def members_of(kind: Any) -> Any:
+def enum_values(kind: Any) -> Any:
     """Return a strategy of an enum's values."""
     return st.sampled_from([str(value) for value in kind])
 
 
 @st.composite
-def some(draw: Draw, roster: list[str], least: int = 0) -> list[str]:
+def roster_subsets(draw: Draw, roster: list[str], min_size: int = 0) -> list[str]:
     """Draw a subset of the roster, in roster order."""
-    size = draw(st.integers(least, len(roster)))
+    size = draw(st.integers(min_size, len(roster)))
     chosen = set(draw(st.permutations(roster))[:size])
     return [key for key in roster if key in chosen]
 
@@ -38,15 +38,15 @@ def ballot(draw: Draw, roster: list[str]) -> dict[str, Any]:
     """Draw a ballot that satisfies the database constraints."""
     kind, secret = draw(st.sampled_from(BallotKind)), draw(st.booleans())
     election = kind is BallotKind.ELECTION
-    voters = [] if secret else draw(some(roster))
+    voters = [] if secret else draw(roster_subsets(roster))
     numbers = counts if secret else st.none()
     return {
         "kind": str(kind),
         "secret": secret,
         "yes_means": draw(texts),
         "no_means": draw(texts),
-        "majority": draw(members_of(Majority)),
-        "votes": [{"person": key, "choice": draw(members_of(Choice))} for key in voters],
+        "majority": draw(enum_values(Majority)),
+        "votes": [{"person": key, "choice": draw(enum_values(Choice))} for key in voters],
         "yes_count": draw(numbers),
         "no_count": draw(numbers),
         "abstain_count": draw(numbers),
@@ -63,10 +63,10 @@ def ballot(draw: Draw, roster: list[str]) -> dict[str, Any]:
 def motion(draw: Draw, roster: list[str]) -> dict[str, Any]:
     """Draw a motion with one or more movers."""
     return {
-        "kind": draw(members_of(MotionKind)),
+        "kind": draw(enum_values(MotionKind)),
         "text": draw(texts),
         "withdrawn": draw(st.booleans()),
-        "movers": [{"person": key} for key in draw(some(roster, least=1))],
+        "movers": [{"person": key} for key in draw(roster_subsets(roster, min_size=1))],
     }
 
 
@@ -84,7 +84,7 @@ def deliberations(draw: Draw, roster: list[str]) -> dict[str, Any]:
             st.lists(st.fixed_dictionaries({"asked": texts, "found": texts}), max_size=2)
         ),
         "ballots": draw(st.lists(ballot(roster), max_size=2)),
-        "not_taking_part": [{"person": key} for key in draw(some(roster))],
+        "not_taking_part": [{"person": key} for key in draw(roster_subsets(roster))],
         "dissents": [
             {
                 "person": key,
@@ -92,11 +92,11 @@ def deliberations(draw: Draw, roster: list[str]) -> dict[str, Any]:
                 "notified_at": draw(clock),
                 "motivation": draw(texts),
             }
-            for key in draw(some(roster))
+            for key in draw(roster_subsets(roster))
         ],
         "statements": [
             {
-                "kind": draw(members_of(StatementKind)),
+                "kind": draw(enum_values(StatementKind)),
                 "person": draw(st.none() | st.sampled_from(roster)),
                 "text": draw(words),
             }
