@@ -47,7 +47,7 @@ _S3_FORMATS = {
     ),
     "KLUBBA_S3_ACCESS_KEY": (r"[!-~]+", "Kopiera nyckelns id på nytt, utan mellanslag."),
 }
-_MICROSOFT_TOKEN_URL = "https://login.microsoftonline.com/{tenant}/oauth2/v2.0/token"
+_MICROSOFT_OAUTH_URL = "https://login.microsoftonline.com/{tenant}/oauth2/v2.0/token"
 
 
 class SettingsError(click.ClickException, RuntimeError):
@@ -219,7 +219,7 @@ def _read_secret_key(env: Mapping[str, str], *, production: bool) -> str:
         return secret
     home = data_home(env)
     if production and (_is_exactly_production(env) or not (secret or (home / "secret").exists())):
-        advice = environment.SECRET_KEY_ADVICE
+        advice = environment.NEW_KEY_ADVICE
         raise SettingsError(f"SECRET_KEY ska ha minst {MIN_SECRET} tecken. {advice}")
     return secret or _load_or_create_secret(home)
 
@@ -320,7 +320,7 @@ def _read_oauth_settings(env: Mapping[str, str]) -> OAuthSettings:
         client_id=env.get("SMTP_OAUTH_CLIENT_ID", ""),
         client_secret=_read_password(env, "SMTP_OAUTH_CLIENT_SECRET"),
         token_url=env.get("SMTP_OAUTH_TOKEN_URL")
-        or _MICROSOFT_TOKEN_URL.format(tenant=tenant) * bool(tenant),
+        or _MICROSOFT_OAUTH_URL.format(tenant=tenant) * bool(tenant),
         scope=env.get("SMTP_OAUTH_SCOPE", OAuthSettings().scope),
     )
     if not oauth.client_id:

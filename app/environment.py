@@ -25,7 +25,7 @@ _HOST = re.compile(r"[a-z0-9_]([a-z0-9_.-]*[a-z0-9_])?\.?|[0-9a-f:.]+")
 
 _PRIVATE_DOMAINS = (".localhost", ".local", ".internal", ".home.arpa")  # reserved names
 MIN_SECRET_LENGTH = 32
-SECRET_KEY_ADVICE = (
+NEW_KEY_ADVICE = (
     "Skriv SECRET_KEY= och det som det här kommandot svarar: "
     "python3 -c 'import secrets; print(secrets.token_urlsafe(48))'"
 )

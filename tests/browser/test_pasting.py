@@ -15,7 +15,7 @@ from tests.browser.acts import SAVED
 from tests.browser.meetings.test_minutes_editor import WRITE, get_secretary_user, open_meeting
 
 
-def build_word_list_item(label: str, text: str, level: int = 1) -> str:
+def word_item(label: str, text: str, level: int = 1) -> str:
     return (
         f"<p class=MsoListParagraphCxSpMiddle style='text-indent:-18.0pt;mso-list:l0 level{level} "
         f"lfo1'><![if !supportLists]><span><span\nstyle='mso-list:Ignore'>{label}<span "
@@ -34,8 +34,8 @@ style='mso-comment-reference:AE_1'>föreslår</a><span class=MsoCommentReference
 style='mso-special-character:comment'>&nbsp;</span></span> <s>600</s><s>&nbsp;000</s> 450 000 kr
 <span class=Dold>hemligt </span>till 45<sup>1</sup> på <a
 href="https://x.example/år(1)">webben</a><img src="file:///C:/clip_image002.png">.</p>
-{build_word_list_item("a)", "Förlänga")}{build_word_list_item("o", "i <i>tre</i> år", 2)}{build_word_list_item("b)", "Avsluta")}
-{build_word_list_item("3.", "Tre")}{build_word_list_item("3.1", "Del", 2)}{build_word_list_item("II.", "Två")}
+{word_item("a)", "Förlänga")}{word_item("o", "i <i>tre</i> år", 2)}{word_item("b)", "Avsluta")}
+{word_item("3.", "Tre")}{word_item("3.1", "Del", 2)}{word_item("II.", "Två")}
 <p class=MsoNormal>- 120 000 kr<br>2*12*40 000</p>
 <table><tr><td><p><b>Post</b></p></td><td><p><b>Vem</b></p></td></tr>
 <tr><td><p>Lön</p><p>och OB</p></td><td><p>Ada</p></td></tr></table><p><o:p>&nbsp;</o:p></p>

@@ -131,5 +131,8 @@ def _format_text_report(parsed: ParsedFile) -> Iterator[str]:
             yield f"  {parsed.format_label(account):<50.50}{_format_amount(ore):>16}"
             for key, parts in sorted(year.parts.items()):
                 if account in parts:
-                    yield f"    varav {parsed.format_label(key):<42.42}{_format_amount(parts[account]):>16}"
+                    yield (
+                        "    varav "
+                        f"{parsed.format_label(key):<42.42}{_format_amount(parts[account]):>16}"
+                    )
         yield f"  Årets resultat: {format_kronor(_compute_year_result(parsed, year))}"

@@ -230,7 +230,9 @@ def _describe_consequences(book: Book) -> Iterator[str]:
         if current.compared:
             yield f"Filen ersätter jämförelsetalen för hela {year} ur {current_book.filename}."
         elif current.ends_on > book.ends_on:
-            yield f"{current_book.filename} går till {current.ends_on} och förblir årets senaste fil."
+            yield (
+                f"{current_book.filename} går till {current.ends_on} och förblir årets senaste fil."
+            )
         elif (
             parsed.made_on
             and current_book.parsed.made_on

@@ -191,18 +191,18 @@ def map_public_links(session: Session, application_ids: Collection[int]) -> dict
         for application_id, public_initiative in public_initiatives.items()
         if application_id in masked
     }
-    return {
-        application_id: PanelLink(
-            public_initiative.name,
-            url_for("initiatives.show", initiative_id=public_initiative.id),
-            note=domain.STATE_WORDS[public_initiative.state]
-            if public_initiative.state is InitiativeState.CANCELLED
-            else f"{'Medel' if public_initiative.id in ids_without_amount else format_kronor(granted.get(public_initiative.id, 0))} "
-            f"till och med {public_initiative.ends_on}, med "
-            f"{mask_personal_numbers(public_initiative.owner)} som insatsägare",
-        )
-        for application_id, public_initiative in listed.items()
-    }
+    links = {}
+    for application_id, initiative in listed.items():
+        if initiative.state is InitiativeState.CANCELLED:
+            note = domain.STATE_WORDS[initiative.state]
+        else:
+            is_masked = initiative.id in ids_without_amount
+            amount = "Medel" if is_masked else format_kronor(granted.get(initiative.id, 0))
+            owner = mask_personal_numbers(initiative.owner)
+            note = f"{amount} till och med {initiative.ends_on}, med {owner} som insatsägare"
+        url = url_for("initiatives.show", initiative_id=initiative.id)
+        links[application_id] = PanelLink(initiative.name, url, note=note)
+    return links
 
 
 def _get_status_label(shown_initiative: Initiative) -> str:

@@ -64,7 +64,7 @@ def _check_production(config: Settings) -> Iterator[SettingProblem]:
         yield SettingProblem(
             "SECRET_KEY",
             "SECRET_KEY saknas eller går att gissa: då kan andra logga in som vem som helst.",
-            f"{environment.SECRET_KEY_ADVICE} När den byts loggar alla in på nytt och lägger till "
+            f"{environment.NEW_KEY_ADVICE} När den byts loggar alla in på nytt och lägger till "
             "sin autentiseringsapp igen.",
         )
     yield from _check_data_locations(config)

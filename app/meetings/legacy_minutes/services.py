@@ -130,7 +130,8 @@ def _register_file(
     filename: str,
     content: bytes,
 ) -> None:
-    title = f"Protokoll {facts.held_on} {format_paragraph_range(paragraph.number for paragraph in facts.paragraphs)}".strip()
+    numbers = format_paragraph_range(paragraph.number for paragraph in facts.paragraphs)
+    title = f"Protokoll {facts.held_on} {numbers}".strip()
     file = files.store(
         session,
         actor=actor,

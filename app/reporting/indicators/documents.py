@@ -169,7 +169,10 @@ def _build_reported_parts(
     period = f"{format_day(reported.since)} till och med {format_day(reported.until)}"
     yield f"Insatsägaren har rapporterat från {period}. {reported.results.summary()}".strip()
     if reported.attended:
-        yield f"Utbildningar och andra aktiviteter har haft {format_count(reported.attended)} deltagare."
+        yield (
+            f"Utbildningar och andra aktiviteter har haft {format_count(reported.attended)} "
+            "deltagare."
+        )
     count_rows = tuple(
         Row(key, COLUMNS[key], (build_count_cell(count),))
         for key, count in reported.results.whole.items()

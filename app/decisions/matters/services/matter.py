@@ -94,7 +94,7 @@ class Matter(ABC):
 
     @abstractmethod
     def call_up(self, actor: Actor, meeting_id: int) -> None:
-        """Put it on an agenda with its usual background and papers, through ``lifecycle.place_on_agenda``."""
+        """Put the matter on an agenda, with its usual background and papers."""
 
     @abstractmethod
     def on_placed(self, actor: Actor | None, held_on: date) -> None:

@@ -122,7 +122,7 @@ def act(year: int) -> ViewResponse:
     """Close, reopen or cancel the samråd, depending on the button pressed."""
     success_message, service = db.or_404(_BUTTON_ACTIONS.get(request.form.get("do", "")))
     routes.run_button_action(
-        success_message, service, versioned=False, found=_get_consultation_or_404(year)
+        success_message, service, versioned=False, consultation=_get_consultation_or_404(year)
     )
     return redirect_to(".year", year=year)
 

@@ -204,7 +204,7 @@ def _mark_adopted(
         _update_frame(session, actor, plan_year, budget.year)
     consultation = queries.find_consultation(session, budget.year)
     if consultation and not consultation.closed_on:
-        close_consultation(session, actor=actor, found=consultation)
+        close_consultation(session, actor=actor, consultation=consultation)
     if budget.number == 1:  # rule F18
         calendar.mark_duty(
             session,

@@ -200,50 +200,58 @@ def save_answer(
         notifications.queue_consultation_receipt(session, view, answer.words)
 
 
-def close_consultation(session: Session, *, actor: Actor | None, found: Consultation) -> None:
+def close_consultation(
+    session: Session, *, actor: Actor | None, consultation: Consultation
+) -> None:
     """Close the samråd, register the answers as an annex, and mark the duty done (rule F18)."""
-    budget_year = _lock_open_consultation(session, found)
-    document = documents.build_member_views_document(session, found.year)
+    budget_year = _lock_open_consultation(session, consultation)
+    document = documents.build_member_views_document(session, consultation.year)
     filename = f"{document.title}.docx"
-    found.annex = store_as_word(
-        session, document, actor=actor, filename=filename, after=found.annex
+    consultation.annex = store_as_word(
+        session, document, actor=actor, filename=filename, after=consultation.annex
     )
-    found.closed_on = clock.today()
+    consultation.closed_on = clock.today()
     register.register_record(
         session,
         actor=actor,
         case_id=get_or_open_case_id(session, actor, budget_year),
         content=document.title,
-        file_version_ids=[found.annex.id],
+        file_version_ids=[consultation.annex.id],
     )
-    answers_summary = consulting.summary([view.answer for view in found.views])
+    answers_summary = consulting.summary([view.answer for view in consultation.views])
     _record_audit(
-        session, actor, found, "closed", f"avslutade samrådet. {answers_summary}".rstrip(".")
+        session, actor, consultation, "closed", f"avslutade samrådet. {answers_summary}".rstrip(".")
     )
     calendar.mark_duty(
         session,
         actor=actor,
-        year=found.year - 1,
+        year=consultation.year - 1,
         kind=DutyKind.CONSULTATION,
-        done_on=found.closed_on,
+        done_on=consultation.closed_on,
         reference=f"Ärende {db.or_404(budget_year.case).number}",
     )
 
 
-def reopen_consultation(session: Session, *, actor: Actor | None, found: Consultation) -> None:
+def reopen_consultation(
+    session: Session, *, actor: Actor | None, consultation: Consultation
+) -> None:
     """Reopen a closed samråd for late answers, unless the budget is already adopted."""
-    lock_budget_year(session, found.year)
-    if not found.closed_on or queries.find_adopted_version(session, found.year):
+    lock_budget_year(session, consultation.year)
+    if not consultation.closed_on or queries.find_adopted_version(session, consultation.year):
         raise DomainError("budget.changed")
-    found.closed_on = None
-    _record_audit(session, actor, found, "reopened", "öppnade samrådet igen")
-    calendar.unmark_duty(session, actor=actor, year=found.year - 1, kind=DutyKind.CONSULTATION)
+    consultation.closed_on = None
+    _record_audit(session, actor, consultation, "reopened", "öppnade samrådet igen")
+    calendar.unmark_duty(
+        session, actor=actor, year=consultation.year - 1, kind=DutyKind.CONSULTATION
+    )
 
 
-def cancel_consultation(session: Session, *, actor: Actor | None, found: Consultation) -> None:
+def cancel_consultation(
+    session: Session, *, actor: Actor | None, consultation: Consultation
+) -> None:
     """Delete a samråd that nobody has answered, so that another proposal can be sent."""
-    _lock_open_consultation(session, found)
-    if any(view.answer for view in found.views):
+    _lock_open_consultation(session, consultation)
+    if any(view.answer for view in consultation.views):
         raise DomainError("consultation.answered")
-    _record_audit(session, actor, found, "called_off", "återkallade samrådet", gone=True)
-    session.delete(found)
+    _record_audit(session, actor, consultation, "called_off", "återkallade samrådet", gone=True)
+    session.delete(consultation)

@@ -435,7 +435,10 @@ def describe_changed_key_amounts(frozen: Iterable[Table], today: Iterable[Table]
             and ore is not None
             and format_whole_kronor(ore) != format_whole_kronor(frozen_cell.value)
         ):
-            yield f"{frozen_cell.label}: {format_whole_kronor(frozen_cell.value)} i dokumentet, {format_whole_kronor(ore)} i dag."
+            yield (
+                f"{frozen_cell.label}: {format_whole_kronor(frozen_cell.value)} i dokumentet, "
+                f"{format_whole_kronor(ore)} i dag."
+            )
 
 
 def check_frozen_is_current(frozen: Frozen, tables: Sequence[Table]) -> Iterator[FailedCheck]:

@@ -454,7 +454,10 @@ def _iter_payee_warnings(
             if confirmer
             else "Det stäms av med insatsägaren av någon annan än den som registrerade det."
         )
-        yield f"{payment_request.giro} står inte i ansökan och har inte använts förut. {confirmation_text}"
+        yield (
+            f"{payment_request.giro} står inte i ansökan och har inte använts förut. "
+            f"{confirmation_text}"
+        )
     for seat in queries.list_presidium(session):
         member = (seat.member_organisation or "").casefold()
         if (

@@ -189,7 +189,8 @@ def build_immediate_context(
             _MINUTES_FROM, f"Omedelbart justerad {paragraph.label} från", 1
         ),
         "protokollets_rubrik": minutes_context["rubrik"],
-        "inledning": f"{paragraph.label} justeras omedelbart och för sig. Protokollet från sammanträdet "
+        "inledning": f"{paragraph.label} justeras omedelbart och för sig. "
+        "Protokollet från sammanträdet "
         "hänvisar till paragrafen, som behåller sitt nummer.",
         "plats_och_tid": _format_place_and_time(facts, minutes_context),
         "beslutsforhet": participation["beslutsforhet"],

@@ -54,7 +54,9 @@ def describe_ending(ending: Ending, *, partly: bool = False) -> str:
     subject = "En del av ärendet" if partly else "Ärendet"
     sentences = {
         Outcome.TABLED: f"{subject} bordläggs till {format_until(ending)}.",
-        Outcome.REFERRED_BACK: f"{subject} återremitteras {format_referral_purpose(ending.reason)}".rstrip()
+        Outcome.REFERRED_BACK: (
+            f"{subject} återremitteras {format_referral_purpose(ending.reason)}".rstrip()
+        )
         + ".",
         Outcome.WITHDRAWN: WITHDRAWN_SENTENCE,
         Outcome.FILED: "Redovisningen läggs till handlingarna.",

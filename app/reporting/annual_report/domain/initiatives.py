@@ -173,7 +173,10 @@ def _describe_participants(cells: Mapping[str, Cell]) -> Iterator[str]:
             if name in counts
         )
         breakdown = f", varav {genders}" if genders else ""
-        yield f"Under redovisningsperioden hade insatsen {counts['participants']} deltagare{breakdown}."
+        yield (
+            f"Under redovisningsperioden hade insatsen {counts['participants']} "
+            f"deltagare{breakdown}."
+        )
     if "ended" in counts:
         breakdown = (
             f", varav {counts['to_work']} till arbete eller studier" if "to_work" in counts else ""

@@ -89,9 +89,9 @@ def _url_args(year_document: YearDocument) -> dict[str, Any]:
 
 
 @pages.app_template_global("year_document_url")
-def address(found: YearDocument, page: str = "document", **more: Any) -> str:
+def address(year_document: YearDocument, page: str = "document", **more: Any) -> str:
     """Build the URL of one of a document's pages."""
-    return url_for(f"annual_report.{page}", **_url_args(found), **more)
+    return url_for(f"annual_report.{page}", **_url_args(year_document), **more)
 
 
 def run_document_service(

@@ -115,7 +115,10 @@ def _list_finalize_warnings(sources: queries.Sources) -> Iterator[str]:
         sources.examples
     ):
         plural_text = "goda exempel är inte godkända"
-        yield f"{pluralize(unapproved, 'Ett gott exempel är inte godkänt', plural_text)} och kommer inte med."
+        yield (
+            f"{pluralize(unapproved, 'Ett gott exempel är inte godkänt', plural_text)} och kommer "
+            "inte med."
+        )
 
 
 @pages.get(YEAR_PATH)

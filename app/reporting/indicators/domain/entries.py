@@ -130,7 +130,10 @@ def _iter_entry_errors(entry: FigureEntry, source: Source) -> Iterator[str]:
     for part, whole in entry.pairs.values():
         if source is Source.NATIONAL:
             if not 0 <= part <= HUNDRED_PER_CENT:
-                yield f"{format_per_cent(part)} kan inte stämma. En andel är mellan 0 och 100 procent."
+                yield (
+                    f"{format_per_cent(part)} kan inte stämma. En andel är mellan 0 och "
+                    "100 procent."
+                )
         elif part < 0:
             yield f"{part} kan inte stämma. Ett antal är aldrig mindre än noll."
         elif whole is not None and part > whole:

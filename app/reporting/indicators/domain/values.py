@@ -143,7 +143,8 @@ class RowFigures:
                 for candidate in (below, below + 1)
             )
             raise ParseError(
-                f"{description} går inte ihop: {' och '.join(nearest_texts)}. {_suggest_nearest_counts(share, whole)}".strip()
+                f"{description} går inte ihop: {' och '.join(nearest_texts)}. "
+                f"{_suggest_nearest_counts(share, whole)}".strip()
             )
         if compute_percent(parts[0], whole) != share:
             rounded = format_per_cent(compute_percent(parts[0], whole))

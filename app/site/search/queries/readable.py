@@ -183,7 +183,7 @@ def _select_readable_files(actor: Actor, bodies: tuple[int, ...]) -> Ids:
 
 
 def _is_annex_sent() -> ColumnElement[bool]:
-    """Build the condition that an annex is open to others than the office (``get_annex_for_reader``)."""
+    """Build the SQL counterpart of ``get_annex_for_reader``: annexes open beyond the office."""
     newest = (
         select(Summons.file_version_id)
         .where(Summons.meeting_id == Meeting.id, Summons.file_version_id.is_not(None))

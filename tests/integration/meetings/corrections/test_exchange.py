@@ -60,7 +60,8 @@ def test_correction_survives_export_and_import(app, db_session, shared_database,
     assert json.loads(first)["version"] == 3
     imported = db_session.scalars(select(Correction)).one()
     assert original_values == (
-        imported.number, imported.was, imported.should_be, imported.made_by, imported.sha256, imported.assurance
+        imported.number, imported.was, imported.should_be, imported.made_by, imported.sha256,
+        imported.assurance
     )  # fmt: skip
 
 

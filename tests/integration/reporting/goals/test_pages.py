@@ -45,10 +45,8 @@ SCB = "region;månad;Summa helårsekvivalenter;Folkmängd\nBoden;2015M06;2100;15
 
 def add_goal(send, session, text, measure, target=""):
     send(f"{YEAR}/nytt", text=text, measure=measure, target=target)
-    return (
-        f"{YEAR}/"
-        f"{next(goal.id for goal in queries.find_goal_year(session, 2016).goals if goal.text == text)}"
-    )
+    goals = queries.find_goal_year(session, 2016).goals
+    return f"{YEAR}/{next(goal.id for goal in goals if goal.text == text)}"
 
 
 def read_document_xml(response):

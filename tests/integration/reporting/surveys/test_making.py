@@ -199,7 +199,8 @@ def test_those_who_do_not_know_are_never_counted_as_the_best_answer(db_session, 
 
 @pytest.mark.parametrize("answers", ["Ja\nDelvis\nNej", "Mycket bra\nBra\nDåligt\nMycket dåligt"])
 def test_the_best_answer_first_is_refused_unless_it_is_meant(db_session, client, director, answers):
-    address = f"{build_survey_path(surveys.create_draft_survey(db_session, director))}/grupp/staff/fraga/ny"
+    draft = surveys.create_draft_survey(db_session, director)
+    address = f"{build_survey_path(draft)}/grupp/staff/fraga/ny"
     typed = {"text": "Har du ont?", "scale": "own", "answers": answers}
 
     assert "Ordningen är rätt" in submit_form(client, address, **typed).words

@@ -226,9 +226,8 @@ def test_dependents_of_an_import_are_listed_and_block_undo(db_session, office):
 
 
 def test_new_person_does_not_inherit_the_log_of_an_undone_one(db_session, office):
-    office.post(
-        f"{submit_review(office, upload_for_import(office, text=HEAD + ASA)).request.path}/ta-tillbaka"
-    )
+    imported = submit_review(office, upload_for_import(office, text=HEAD + ASA))
+    office.post(f"{imported.request.path}/ta-tillbaka")
     submit_review(office, upload_for_import(office, text=HEAD + BO))
 
     assert (

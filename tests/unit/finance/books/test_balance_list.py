@@ -54,10 +54,10 @@ def test_a_list_gives_the_same_year_as_the_sie_file(name):
     "text",
     [
         *(
-            PLAIN.replace("-1 100,10", amount_text)
-            for amount_text in ("1\u00a0100,10-", "−1 100,10", "(1 100,10)", "-1100.1", "1.100,10 K")
+            PLAIN.replace("-1 100,10", amount)
+            for amount in ("1\u00a0100,10-", "−1 100,10", "(1 100,10)", "-1100.1", "1.100,10 K")
         ),
-        *(PLAIN.replace("1 400,10", amount_text) for amount_text in ("1 400,1000000001", "1,400.0999999")),
+        *(PLAIN.replace("1 400,10", amount) for amount in ("1 400,1000000001", "1,400.0999999")),
         PLAIN.replace("1 400,10", "1400.0999999").replace("4010", "4.010").replace("700", "7E2"),
         PLAIN.replace("1930;Bank", "1 930,00;Bank").replace(";", "\t"),
         PLAIN.replace("Konto;Namn", "Konto").replace(";Bank", " Bank").replace(";Kapital", " K")
