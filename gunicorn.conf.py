@@ -6,9 +6,9 @@ import os
 from typing import Any
 
 
-def _processes(written: str) -> int:
+def _parse_worker_count(setting: str) -> int:
     """Read how many web processes there shall be; gunicorn alone would start none of them."""
-    value = written.strip(" \t\r\n\"'") or "2"
+    value = setting.strip(" \t\r\n\"'") or "2"
     if not value.isdecimal() or not int(value):
         raise SystemExit(f"WEB_WORKERS={value} är inget antal processer. Skriv WEB_WORKERS=2.")
     return int(value)
@@ -20,7 +20,7 @@ _port = os.environ.get("PORT", "8000")
 
 bind = f"[{_address}]:{_port}" if ":" in _address else f"{_address}:{_port}"
 worker_class = "gthread"
-workers = _processes(os.environ.get("WEB_WORKERS", ""))
+workers = _parse_worker_count(os.environ.get("WEB_WORKERS", ""))
 threads = 96 if _is_fleet else 48  # most only wait: see app.kernel.http.admission
 preload_app = True
 timeout = 60

@@ -4,7 +4,7 @@
  * @module agenda
  */
 
-const MARKS = ["data-drop-files", "data-drop-before", "data-drop-after"];
+const DROP_ATTRIBUTES = ["data-drop-files", "data-drop-before", "data-drop-after"];
 const FORM_OVERHEAD = 64 * 1024; // bytes of a request that are not the files
 
 /** @param {DragEvent} event */
@@ -44,12 +44,12 @@ const settingsOf = (page) => page.querySelector("[data-agenda]").dataset;
 function checkSize(page, row, files) {
   const limit = Number(settingsOf(page).maxUpload);
   const fits = [...files].reduce((sum, file) => sum + file.size, FORM_OVERHEAD) <= limit;
-  const refusal = `${files.length === 1 ? "Filen är för stor" : "Filerna är för stora"}. `
+  const errorMessage = `${files.length === 1 ? "Filen är för stor" : "Filerna är för stora"}. `
     + `Lägg till högst ${Math.floor(limit / 2 ** 20)} MB åt gången. Dela upp en stor handling i flera filer.`;
   row.querySelector("[data-upload-state]")?.remove();
   const state = Object.assign(document.createElement("p"), { className: fits ? "muted" : "field-error", role: fits ? "status" : "alert" });
   state.dataset.uploadState = "";
-  state.textContent = fits ? "Laddar upp …" : refusal;
+  state.textContent = fits ? "Laddar upp …" : errorMessage;
   row.querySelector(".files").append(state);
   return fits;
 }
@@ -83,7 +83,7 @@ function onKey(page, event) {
 function startDragging(page) {
   /** @type {HTMLElement | null} */
   let dragged = null;
-  const unmark = () => MARKS.forEach((mark) => page.querySelector(`[${mark}]`)?.removeAttribute(mark));
+  const clearDropMarks = () => DROP_ATTRIBUTES.forEach((attribute) => page.querySelector(`[${attribute}]`)?.removeAttribute(attribute));
 
   page.addEventListener("pointerdown", ({ target }) => {
     if (target.matches("[data-item] .entry-number")) target.draggable = true;
@@ -95,13 +95,13 @@ function startDragging(page) {
     event.dataTransfer.setData("application/x-klubba-item", dragged.dataset.item);
     event.dataTransfer.setDragImage(dragged, 24, 24);
   });
-  page.addEventListener("dragend", () => { dragged = null; unmark(); });
-  document.addEventListener("dragleave", unmark);
+  page.addEventListener("dragend", () => { dragged = null; clearDropMarks(); });
+  document.addEventListener("dragleave", clearDropMarks);
   // A file that misses the rows must not make the browser leave the page to show it.
   document.addEventListener("dragover", (event) => {
     if (!page.isConnected || !(dragged || hasFiles(event))) return;
     event.preventDefault();
-    unmark();
+    clearDropMarks();
     const row = rowOf(event);
     if (!row || row === dragged) event.dataTransfer.dropEffect = "none";
     else if (!dragged) row.toggleAttribute("data-drop-files");
@@ -113,7 +113,7 @@ function startDragging(page) {
     if (!row || !(dragged || hasFiles(event))) return;
     event.preventDefault();
     event.stopPropagation();
-    unmark();
+    clearDropMarks();
     const { files } = event.dataTransfer;
     if (dragged) {
       const moved = dragged.dataset.item;

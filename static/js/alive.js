@@ -5,7 +5,7 @@
  */
 
 /** @type {ReadonlyArray<readonly [string, string]>} selector, module with start(element) */
-const wanted = [
+const MODULES = [
   ["[data-error-summary]", "./errors.js"],
   ["textarea[data-grow]", "./grow.js"],
   ["running-text", "./writing.js"],
@@ -44,21 +44,21 @@ const wanted = [
 ];
 
 /** @type {Map<string, {start: (element: Element) => void}>} */
-const loaded = new Map();
+const loadedModules = new Map();
 
 /**
  * Starts every module that the part asks for, in the order above: rows are there before a kept text
  * is put back in them. Modules that are here already start at once, so that not a letter written in
  * a new part is missed; one that cannot be fetched is done without.
- * @param {ParentNode} part
+ * @param {ParentNode} root
  */
-export async function enliven(part) {
-  const found = wanted
-    .map(([selector, path]) => ({ path, elements: [...(part.matches?.(selector) ? [part] : []), ...part.querySelectorAll(selector)] }))
+export async function enliven(root) {
+  const needed = MODULES
+    .map(([selector, path]) => ({ path, elements: [...(root.matches?.(selector) ? [root] : []), ...root.querySelectorAll(selector)] }))
     .filter(({ elements }) => elements.length > 0);
-  const begin = ({ path, elements }) => elements.map((element) => loaded.get(path)?.start(element));
-  const later = found.filter(({ path }) => !loaded.has(path));
-  const started = found.filter(({ path }) => loaded.has(path)).flatMap(begin);
-  await Promise.allSettled(later.map(async ({ path }) => loaded.set(path, await import(path))));
-  await Promise.allSettled([...started, ...later.flatMap(begin)]); // an editor starts when its library has come
+  const startModule = ({ path, elements }) => elements.map((element) => loadedModules.get(path)?.start(element));
+  const unloaded = needed.filter(({ path }) => !loadedModules.has(path));
+  const started = needed.filter(({ path }) => loadedModules.has(path)).flatMap(startModule);
+  await Promise.allSettled(unloaded.map(async ({ path }) => loadedModules.set(path, await import(path))));
+  await Promise.allSettled([...started, ...unloaded.flatMap(startModule)]); // an editor starts when its library has come
 }

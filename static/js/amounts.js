@@ -2,18 +2,18 @@
  * The sum of some amounts while one types, and how far it is from `data-amounts` if that has a value.
  * @module amounts
  */
-import { kronor, ore } from "./budget.js";
+import { formatKronor, parseOre } from "./budget.js";
 
-/** @param {HTMLElement} place */
-export function start(place) {
-  const output = /** @type {HTMLOutputElement} */ (place.querySelector("output"));
-  const count = () => {
-    const sum = [...place.querySelectorAll("input")].reduce((all, one) => all + (ore(one.value) ?? NaN), 0);
-    const more = sum - Number(place.dataset.amounts);
-    const note = more ? `${kronor(Math.abs(more))} ${more > 0 ? "mer" : "mindre"}` : "oförändrat";
-    const told = place.dataset.amounts ? `${kronor(sum)} (${note})` : kronor(sum);
-    output.value = Number.isNaN(sum) ? "räknas ut när du sparar" : told;
+/** @param {HTMLElement} container */
+export function start(container) {
+  const output = /** @type {HTMLOutputElement} */ (container.querySelector("output"));
+  const updateSum = () => {
+    const sum = [...container.querySelectorAll("input")].reduce((total, input) => total + (parseOre(input.value) ?? NaN), 0);
+    const difference = sum - Number(container.dataset.amounts);
+    const note = difference ? `${formatKronor(Math.abs(difference))} ${difference > 0 ? "mer" : "mindre"}` : "oförändrat";
+    const text = container.dataset.amounts ? `${formatKronor(sum)} (${note})` : formatKronor(sum);
+    output.value = Number.isNaN(sum) ? "räknas ut när du sparar" : text;
   };
-  place.addEventListener("input", count);
-  count();
+  container.addEventListener("input", updateSum);
+  updateSum();
 }

@@ -10,47 +10,47 @@
 /**
  * Takes over what the next save builds on, and the sums that the server has counted.
  * @param {HTMLFormElement} form
- * @param {Saved} answer
+ * @param {Saved} saved
  */
-export function renew(form, answer) {
-  for (const [name, value] of Object.entries(answer.hidden ?? {})) form.elements[name].value = value;
-  if (form.elements.version && answer.version !== undefined) form.elements.version.value = String(answer.version);
-  for (const place of answer.told ? form.querySelectorAll("[data-told]") : []) {
-    const text = answer.told[place.dataset.told] ?? "";
-    if (place.textContent !== text) place.textContent = text; // or a screen reader says it again
+export function applySaveResponse(form, saved) {
+  for (const [name, value] of Object.entries(saved.hidden ?? {})) form.elements[name].value = value;
+  if (form.elements.version && saved.version !== undefined) form.elements.version.value = String(saved.version);
+  for (const element of saved.told ? form.querySelectorAll("[data-told]") : []) {
+    const text = saved.told[element.dataset.told] ?? "";
+    if (element.textContent !== text) element.textContent = text; // or a screen reader says it again
   }
-  for (const part of answer.parts ? form.querySelectorAll("[data-part]") : []) part.innerHTML = answer.parts[part.dataset.part];
-  for (const [id, html] of Object.entries(answer.regions ?? {})) {
+  for (const part of saved.parts ? form.querySelectorAll("[data-part]") : []) part.innerHTML = saved.parts[part.dataset.part];
+  for (const [id, html] of Object.entries(saved.regions ?? {})) {
     const region = document.getElementById(id);
     if (region && !region.contains(document.activeElement)) region.innerHTML = html;
   }
-  for (const old of document.querySelectorAll("[data-when-saved]")) old.textContent = old.dataset.whenSaved;
-  if (!answer.address || new URL(form.action).pathname === answer.address) return;
-  form.action = answer.address;
+  for (const element of document.querySelectorAll("[data-when-saved]")) element.textContent = element.dataset.whenSaved;
+  if (!saved.address || new URL(form.action).pathname === saved.address) return;
+  form.action = saved.address;
   form.elements.copy?.remove(); // the next new one begins empty
-  history.replaceState(null, "", answer.address);
+  history.replaceState(null, "", saved.address);
 }
 
 /**
  * Says beside each field what is wrong with it, and nothing beside the others.
  * @param {HTMLFormElement} form
- * @param {Wrong[]} wrong
+ * @param {Wrong[]} errors
  * @returns {string} the same in one line; empty when nothing is wrong
  */
-export function point(form, wrong) {
-  for (const old of form.querySelectorAll("[data-not-saved]")) {
-    old.parentElement.classList.remove("field-wrong");
-    old.remove();
+export function showFieldErrors(form, errors) {
+  for (const oldNote of form.querySelectorAll("[data-not-saved]")) {
+    oldNote.parentElement.classList.remove("field-wrong");
+    oldNote.remove();
   }
-  for (const { name, text } of wrong) {
-    const field = [form.elements[name]].flatMap((found) => (found instanceof RadioNodeList ? [...found] : found))[0];
+  for (const { name, text } of errors) {
+    const field = [form.elements[name]].flatMap((control) => (control instanceof RadioNodeList ? [...control] : control))[0];
     const note = document.createElement("p");
     note.className = "field-error";
     note.dataset.notSaved = "";
     note.textContent = `Inte sparat: ${text}`;
-    const beside = field?.closest(".with-unit, .with-button, .choices") ?? field;
-    beside?.before(note);
+    const anchor = field?.closest(".with-unit, .with-button, .choices") ?? field;
+    anchor?.before(note);
     note.parentElement?.classList.add("field-wrong");
   }
-  return wrong.map(({ label, text }) => `${label}: ${text}`).join(" ");
+  return errors.map(({ label, text }) => `${label}: ${text}`).join(" ");
 }

@@ -5,15 +5,15 @@
  * 409 means that someone else saved first.
  * @module autosave
  */
-import { point, renew } from "./answered.js";
-import { drop, keep, offer, written } from "./kept.js";
-import { released } from "./released.js";
-import { say } from "./saying.js";
+import { applySaveResponse, showFieldErrors } from "./answered.js";
+import { deleteDraft, hasEarlyInput, recoverDrafts, saveDraft } from "./kept.js";
+import { afterMouseRelease } from "./released.js";
+import { setSaveStatus } from "./saying.js";
 
-const SILENCE = 1500;
-const LONGEST_WAIT = 60_000;
-const PATIENCE = 15_000; // a server that has not answered by then is taken for lost
-const NO_NET = "Ingen kontakt – sparat på den här enheten";
+const DEBOUNCE_MS = 1500;
+const MAX_RETRY_MS = 60_000;
+const TIMEOUT_MS = 15_000; // a server that has not answered by then is taken for lost
+const OFFLINE_MESSAGE = "Ingen kontakt – sparat på den här enheten";
 
 /** @type {WeakMap<HTMLFormElement, (act: string) => Promise<void>>} */
 const savers = new WeakMap();
@@ -21,130 +21,130 @@ const savers = new WeakMap();
 /**
  * Sends what a form holds; done when the server has answered or could not be reached.
  * @param {HTMLFormElement} form
- * @param {string} act the value of the button "do" that was pressed, when one was
+ * @param {string} action the value of the button "do" that was pressed, when one was
  */
-export const flush = (form, act = "") => savers.get(form)?.(act) ?? Promise.resolve();
+export const flush = (form, action = "") => savers.get(form)?.(action) ?? Promise.resolve();
 
 /** @param {HTMLFormElement} form */
 export function start(form) {
   let dirty = false;
-  let wait = SILENCE;
+  let delay = DEBOUNCE_MS;
   let timer = 0;
-  let pressedAs = ""; // what the next save says about the button
+  let nextAction = ""; // what the next save says about the button
   /** @type {Promise<void> | null} */
-  let running = null;
+  let activeSave = null;
   /** @type {FormData | null} sent without an answer: again as it was, or it would be a conflict with oneself */
-  let unanswered = null;
+  let unansweredBody = null;
   /** @type {{button: HTMLElement | null} | null} a button pressed before everything was saved */
-  let pressed = null;
-  let away = false; // nobody answers: the browser would show its own page in place of the text
+  let pendingSubmit = null;
+  let isUnreachable = false; // nobody answers: the browser would show its own page in place of the text
 
-  const later = (/** @type {number} */ ms) => {
+  const scheduleSave = (/** @type {number} */ ms) => {
     clearTimeout(timer);
     timer = setTimeout(save, ms);
   };
-  const retry = (/** @type {string} */ why, /** @type {string} */ kind) => {
+  const retry = (/** @type {string} */ message, /** @type {string} */ kind) => {
     dirty = true;
-    away = kind === "offline";
-    wait = Math.min(wait * 2, LONGEST_WAIT);
-    say(form, why, kind);
-    later(wait);
+    isUnreachable = kind === "offline";
+    delay = Math.min(delay * 2, MAX_RETRY_MS);
+    setSaveStatus(form, message, kind);
+    scheduleSave(delay);
   };
-  const done = (/** @type {import("./answered.js").Saved} */ answer) => {
-    [wait, away] = [SILENCE, false];
-    drop(form);
-    renew(form, answer);
-    if (dirty) return keep(form);
-    const left = point(form, answer.wrong ?? []);
-    if (!left) return say(form, `Sparat kl. ${answer.saved_at}`, "saved");
-    keep(form);
-    return say(form, `Sparat kl. ${answer.saved_at}, men inte ${left}`, "failed");
+  const onSaved = (/** @type {import("./answered.js").Saved} */ saved) => {
+    [delay, isUnreachable] = [DEBOUNCE_MS, false];
+    deleteDraft(form);
+    applySaveResponse(form, saved);
+    if (dirty) return saveDraft(form);
+    const errorText = showFieldErrors(form, saved.wrong ?? []);
+    if (!errorText) return setSaveStatus(form, `Sparat kl. ${saved.saved_at}`, "saved");
+    saveDraft(form);
+    return setSaveStatus(form, `Sparat kl. ${saved.saved_at}, men inte ${errorText}`, "failed");
   };
-  const conflict = () => {
-    pressed = null;
+  const onConflict = () => {
+    pendingSubmit = null;
     if (form.isConnected) return form.submit(); // the server shows both texts
-    return say(form, "någon annan har också skrivit. Gå dit och jämför texterna.", "failed");
+    return setSaveStatus(form, "någon annan har också skrivit. Gå dit och jämför texterna.", "failed");
   };
 
-  /** @param {Response} answer */
-  async function read(answer) {
-    if (answer.ok) return done(await answer.json());
-    if (answer.status === 409) return conflict();
-    if (answer.status === 401 || answer.status === 400) {
+  /** @param {Response} response */
+  async function handleResponse(response) {
+    if (response.ok) return onSaved(await response.json());
+    if (response.status === 409) return onConflict();
+    if (response.status === 401 || response.status === 400) {
       return retry("Inloggningen har gått ut. Sparat på den här enheten. Spara för att logga in igen.", "failed");
     }
-    if (answer.status >= 500) {
-      const { sentence = "Servern svarar inte." } = await answer.json().catch(() => ({}));
+    if (response.status >= 500) {
+      const { sentence = "Servern svarar inte." } = await response.json().catch(() => ({}));
       return retry(`${sentence} Sparat på den här enheten`, "offline");
     }
-    [wait, away] = [SILENCE, false];
-    const { wrong = [], sentences = [] } = await answer.json().catch(() => ({}));
-    if (answer.status === 403) return say(form, "Inte sparat. Du har inte längre tillgång till sidan.", "failed");
-    const why = point(form, wrong) || sentences.join(" ") || "Spara för att se vad som behöver rättas.";
-    return say(form, `Inte sparat ännu. ${why}`, "failed");
+    [delay, isUnreachable] = [DEBOUNCE_MS, false];
+    const { wrong = [], sentences = [] } = await response.json().catch(() => ({}));
+    if (response.status === 403) return setSaveStatus(form, "Inte sparat. Du har inte längre tillgång till sidan.", "failed");
+    const reason = showFieldErrors(form, wrong) || sentences.join(" ") || "Spara för att se vad som behöver rättas.";
+    return setSaveStatus(form, `Inte sparat ännu. ${reason}`, "failed");
   }
 
-  function texts() {
+  function buildBody() {
     const body = new FormData(form);
     for (const [name, value] of [...body]) if (value instanceof File) body.delete(name);
-    if (pressedAs) body.set("do", pressedAs);
+    if (nextAction) body.set("do", nextAction);
     return body;
   }
 
   async function send() {
-    keep(form);
-    released().then(() => say(form, "Skickar …", "saving"));
-    const body = unanswered ?? texts();
-    if (!unanswered) [dirty, pressedAs] = [false, ""];
-    unanswered = null;
+    saveDraft(form);
+    afterMouseRelease().then(() => setSaveStatus(form, "Skickar …", "saving"));
+    const body = unansweredBody ?? buildBody();
+    if (!unansweredBody) [dirty, nextAction] = [false, ""];
+    unansweredBody = null;
     try {
       const headers = { Accept: "application/json" };
-      const signal = AbortSignal.timeout(PATIENCE);
-      await read(await released(fetch(form.action, { method: "POST", body, headers, signal })));
+      const signal = AbortSignal.timeout(TIMEOUT_MS);
+      await handleResponse(await afterMouseRelease(fetch(form.action, { method: "POST", body, headers, signal })));
     } catch {
-      unanswered = body;
-      retry(NO_NET, "offline");
+      unansweredBody = body;
+      retry(OFFLINE_MESSAGE, "offline");
     }
   }
 
-  function settle() {
-    running = null;
-    const held = pressed;
-    pressed = null;
-    if (held && !away) {
-      [dirty, unanswered] = [false, null];
+  function finishSave() {
+    activeSave = null;
+    const submit = pendingSubmit;
+    pendingSubmit = null;
+    if (submit && !isUnreachable) {
+      [dirty, unansweredBody] = [false, null];
       clearTimeout(timer);
-      form.requestSubmit(held.button);
-    } else if (dirty && wait === SILENCE) later(SILENCE);
+      form.requestSubmit(submit.button);
+    } else if (dirty && delay === DEBOUNCE_MS) scheduleSave(DEBOUNCE_MS);
   }
 
   function save() {
     clearTimeout(timer);
-    if (dirty) running ??= send().finally(settle);
-    return running ?? Promise.resolve();
+    if (dirty) activeSave ??= send().finally(finishSave);
+    return activeSave ?? Promise.resolve();
   }
 
-  savers.set(form, async (act) => {
-    if (running) await running;
-    if (act) [dirty, pressedAs] = [true, act];
+  savers.set(form, async (action) => {
+    if (activeSave) await activeSave;
+    if (action) [dirty, nextAction] = [true, action];
     return save();
   });
-  const wrote = () => {
+  const onInput = () => {
     dirty = true;
     form.toggleAttribute("data-unsaved", true);
-    later(wait);
+    scheduleSave(delay);
   };
-  form.addEventListener("input", wrote);
+  form.addEventListener("input", onInput);
   form.addEventListener("focusout", () => save());
   form.addEventListener("submit", (event) => {
-    if (!dirty && !running && navigator.onLine) return; // the server has all of it
+    if (!dirty && !activeSave && navigator.onLine) return; // the server has all of it
     event.preventDefault();
-    if (!running) dirty = true; // what is on its way has been written down already
-    pressed = { button: event.submitter };
+    if (!activeSave) dirty = true; // what is on its way has been written down already
+    pendingSubmit = { button: event.submitter };
     save();
   });
-  addEventListener("online", () => { wait = SILENCE; save(); });
-  addEventListener("pagehide", () => { if (dirty) keep(form); });
-  if (form.elements.copy && written(form)) wrote();
-  else offer(form);
+  addEventListener("online", () => { delay = DEBOUNCE_MS; save(); });
+  addEventListener("pagehide", () => { if (dirty) saveDraft(form); });
+  if (form.elements.copy && hasEarlyInput(form)) onInput();
+  else recoverDrafts(form);
 }

@@ -5,20 +5,20 @@
 
 /** @param {HTMLElement} ballot holds a fieldset of radios for everybody who votes */
 export function start(ballot) {
-  const count = ballot.querySelector("[data-ballot-count]");
+  const output = ballot.querySelector("[data-ballot-count]");
   const rows = [...ballot.querySelectorAll("fieldset")];
 
-  const tell = () => {
-    const chosen = rows.map((row) => row.querySelector("input:checked")?.value ?? "");
-    const of = (value) => chosen.filter((one) => one === value).length;
-    count.textContent = `${of("ja")} ja, ${of("nej")} nej, ${of("avstår")} avstår, ${of("")} utan röst`;
+  const updateCount = () => {
+    const votes = rows.map((row) => row.querySelector("input:checked")?.value ?? "");
+    const countVotes = (value) => votes.filter((vote) => vote === value).length;
+    output.textContent = `${countVotes("ja")} ja, ${countVotes("nej")} nej, ${countVotes("avstår")} avstår, ${countVotes("")} utan röst`;
   };
 
-  ballot.addEventListener("change", tell);
+  ballot.addEventListener("change", updateCount);
   ballot.querySelector("[data-ballot-all]")?.addEventListener("click", (event) => {
     event.preventDefault();
     for (const row of rows) row.querySelector("input[value=ja]").checked = true;
-    tell();
+    updateCount();
   });
-  tell();
+  updateCount();
 }

@@ -4,26 +4,26 @@
  * @module beside
  */
 
-const SAVED_BY_HAND = "form[method=post]:not([data-autosave])";
-const WORDS = "Du har skrivit något på sidan som inte är sparat. Spara det först, eller tryck igen för att gå vidare utan det.";
+const MANUAL_FORMS = "form[method=post]:not([data-autosave])";
+const WARNING = "Du har skrivit något på sidan som inte är sparat. Spara det först, eller tryck igen för att gå vidare utan det.";
 
 /** @param {HTMLElement} page */
 export function start(page) {
   /** @type {Set<HTMLInputElement | HTMLTextAreaElement>} */
-  const typed = new Set();
-  const notice = Object.assign(document.createElement("p"), { className: "notice notice-warning", role: "alert", textContent: WORDS });
+  const editedFields = new Set();
+  const notice = Object.assign(document.createElement("p"), { className: "notice notice-warning", role: "alert", textContent: WARNING });
 
   page.addEventListener("input", ({ target }) => {
-    if (target.matches("textarea, input[type=text]") && target.form?.matches(SAVED_BY_HAND)) typed.add(target);
+    if (target.matches("textarea, input[type=text]") && target.form?.matches(MANUAL_FORMS)) editedFields.add(target);
   });
   /** @param {Event} event @param {Element} source the form that is sent, or the head of a row that is opened */
   function warn(event, source) {
-    const left = [...typed].filter((field) => field.isConnected && field.form !== source && field.value !== field.defaultValue
+    const unsavedFields = [...editedFields].filter((field) => field.isConnected && field.form !== source && field.value !== field.defaultValue
       && !field.closest("[data-keep]"));
-    if (!left.length) return;
+    if (!unsavedFields.length) return;
     event.preventDefault();
     event.stopPropagation();
-    left.forEach((field) => typed.delete(field));
+    unsavedFields.forEach((field) => editedFields.delete(field));
     source.after(notice);
     notice.scrollIntoView({ block: "nearest" });
   }

@@ -8,7 +8,7 @@ import { prefixOf } from "./kept.js";
 const keyOf = (/** @type {string} */ path) => prefixOf(`bookmark:${path}`);
 
 /** @param {string} id of the item that is being read on this page */
-export function savePlace(id) {
+export function saveBookmark(id) {
   try {
     localStorage.setItem(keyOf(location.pathname), id);
   } catch {
@@ -18,18 +18,18 @@ export function savePlace(id) {
 
 /**
  * Shows on a meeting's card how far one has come, and lets its button lead there.
- * @param {HTMLElement} part data-bookmark holds the [id, label] of each item of today's agenda
+ * @param {HTMLElement} container data-bookmark holds the [id, label] of each item of today's agenda
  */
-export function start(part) {
-  const link = part.parentElement.querySelector(".buttons a");
-  const items = JSON.parse(part.dataset.bookmark);
-  const kept = localStorage.getItem(keyOf(link.pathname));
-  const place = items.findIndex(([id]) => `arende-${id}` === kept) + 1;
-  if (place === 0) return;
-  part.querySelector("p").textContent = `Läst hittills: ${place} av ${items.length} ärenden`;
-  part.querySelector("progress").value = place;
-  part.hidden = false;
-  if (place === items.length) return;
-  link.hash = kept;
-  link.textContent = `Fortsätt med ärende ${items[place - 1][1]}`;
+export function start(container) {
+  const link = container.parentElement.querySelector(".buttons a");
+  const items = JSON.parse(container.dataset.bookmark);
+  const savedId = localStorage.getItem(keyOf(link.pathname));
+  const position = items.findIndex(([id]) => `arende-${id}` === savedId) + 1;
+  if (position === 0) return;
+  container.querySelector("p").textContent = `Läst hittills: ${position} av ${items.length} ärenden`;
+  container.querySelector("progress").value = position;
+  container.hidden = false;
+  if (position === items.length) return;
+  link.hash = savedId;
+  link.textContent = `Fortsätt med ärende ${items[position - 1][1]}`;
 }

@@ -4,42 +4,42 @@
  * @module carry
  */
 
-const SAID = 2000; // milliseconds that a button says what it did
+const FEEDBACK_MS = 2000; // milliseconds that a button says what it did
 
 /** @param {HTMLElement} button @param {HTMLElement} status */
 async function copy(button, status) {
-  const word = button.firstElementChild;
+  const label = button.firstElementChild;
   try {
     await navigator.clipboard.writeText(button.dataset.copy);
-    word.textContent = "Kopierat";
+    label.textContent = "Kopierat";
     status.textContent = `${button.dataset.copy} är kopierat.`;
   } catch {
     // Without https, or without leave, there is no clipboard: the bare value is marked instead.
     const value = button.closest("li").querySelector(".carry-value");
     value.textContent = button.dataset.copy;
     getSelection().selectAllChildren(value);
-    word.textContent = "Ctrl+C";
+    label.textContent = "Ctrl+C";
     status.textContent = "Värdet är markerat. Kopiera det med Ctrl+C.";
   }
-  setTimeout(() => { word.textContent = "Kopiera"; }, SAID);
+  setTimeout(() => { label.textContent = "Kopiera"; }, FEEDBACK_MS);
 }
 
 /** Whatever does not go as expected is sent the ordinary way, and the page says why. */
-async function tick(/** @type {HTMLFormElement} */ form, /** @type {HTMLElement} */ page) {
+async function saveTick(/** @type {HTMLFormElement} */ form, /** @type {HTMLElement} */ page) {
   const row = form.closest("li");
-  const pressed = (/** @type {Element | null} */ one) => one?.querySelector("[aria-pressed]")?.getAttribute("aria-pressed");
-  const answer = await fetch(form.action, { method: "POST", body: new FormData(form) }).then((one) => one.text(), () => "");
-  const fresh = new DOMParser().parseFromString(answer, "text/html");
-  const now = fresh.getElementById(row.id);
+  const pressedStateOf = (/** @type {Element | null} */ element) => element?.querySelector("[aria-pressed]")?.getAttribute("aria-pressed");
+  const html = await fetch(form.action, { method: "POST", body: new FormData(form) }).then((response) => response.text(), () => "");
+  const freshPage = new DOMParser().parseFromString(html, "text/html");
+  const freshRow = freshPage.getElementById(row.id);
   if (!row.isConnected) return; // pressed twice
-  if (!pressed(now) || pressed(now) === pressed(row)) {
+  if (!pressedStateOf(freshRow) || pressedStateOf(freshRow) === pressedStateOf(row)) {
     form.submit();
     return;
   }
-  const held = row.contains(document.activeElement);
-  row.replaceWith(now);
-  if (held) now.querySelector("[aria-pressed]").focus();
-  page.querySelector("[data-carried]").textContent = fresh.querySelector("[data-carried]").textContent;
+  const hadFocus = row.contains(document.activeElement);
+  row.replaceWith(freshRow);
+  if (hadFocus) freshRow.querySelector("[aria-pressed]").focus();
+  page.querySelector("[data-carried]").textContent = freshPage.querySelector("[data-carried]").textContent;
 }
 
 /** @param {HTMLElement} page */
@@ -52,6 +52,6 @@ export function start(page) {
   });
   page.addEventListener("submit", (event) => {
     event.preventDefault();
-    tick(/** @type {HTMLFormElement} */ (event.target), page);
+    saveTick(/** @type {HTMLFormElement} */ (event.target), page);
   });
 }

@@ -7,7 +7,7 @@
 import { start as grow } from "./grow.js";
 
 const FIELDS = "textarea, select, input:not([type=hidden])";
-const CHOICES = ["radio", "checkbox"];
+const CHOICE_TYPES = ["radio", "checkbox"];
 
 /**
  * Gives every row its number in names, ids, labels and buttons.
@@ -16,7 +16,7 @@ const CHOICES = ["radio", "checkbox"];
  */
 function renumber(list, name) {
   const rows = [...list.children];
-  const chosen = list.querySelectorAll("input:checked"); // for a moment two rows share a name, and one choice
+  const checkedInputs = list.querySelectorAll("input:checked"); // for a moment two rows share a name, and one choice
   rows.forEach((row, index) => {
     for (const element of row.querySelectorAll("[name], [id], [for], [aria-describedby], [aria-labelledby]")) {
       for (const attribute of ["name", "id", "for", "aria-describedby", "aria-labelledby"]) {
@@ -34,7 +34,7 @@ function renumber(list, name) {
     }
     for (const number of row.querySelectorAll("[data-number]")) number.textContent = String(index + 1);
   });
-  for (const input of chosen) input.checked = true;
+  for (const input of checkedInputs) input.checked = true;
 }
 
 /**
@@ -42,7 +42,7 @@ function renumber(list, name) {
  * @param {Element} row
  * @returns {HTMLElement}
  */
-function blank(row) {
+function cloneEmptyRow(row) {
   const copy = /** @type {HTMLElement} */ (row.cloneNode(true));
   copy.classList.remove("field-wrong", "clause-untouched");
   copy.querySelectorAll(".field-error, .from-proposal").forEach((note) => note.remove());
@@ -50,10 +50,10 @@ function blank(row) {
   copy.querySelectorAll("output").forEach((sum) => { sum.value = ""; });
   for (const input of copy.querySelectorAll("textarea, input, select")) {
     input.removeAttribute("aria-invalid");
-    if (CHOICES.includes(input.type)) input.checked = false;
+    if (CHOICE_TYPES.includes(input.type)) input.checked = false;
     else if (input instanceof HTMLSelectElement) input.selectedIndex = 0;
     else input.value = "";
-    if (!CHOICES.includes(input.type)) input.removeAttribute("value");
+    if (!CHOICE_TYPES.includes(input.type)) input.removeAttribute("value");
     if (input instanceof HTMLTextAreaElement) input.textContent = "";
   }
   return copy;
@@ -64,26 +64,26 @@ export function start(editor) {
   const list = /** @type {HTMLElement} */ (editor.querySelector("[data-rows]"));
   const name = editor.dataset.clauses;
   const announcer = editor.querySelector("[data-announce]");
-  const [one, many] = editor.dataset.word ? ["rad", editor.dataset.word] : ["att-sats", "att-satser"];
-  const counted = () => `${list.children.length} ${list.children.length === 1 ? one : many}`;
+  const [singular, plural] = editor.dataset.word ? ["rad", editor.dataset.word] : ["att-sats", "att-satser"];
+  const describeCount = () => `${list.children.length} ${list.children.length === 1 ? singular : plural}`;
 
-  const changed = (/** @type {string} */ words) => {
+  const announceChange = (/** @type {string} */ message) => {
     renumber(list, name);
-    announcer.textContent = words;
+    announcer.textContent = message;
     list.dispatchEvent(new Event("input", { bubbles: true })); // autosave notices
   };
-  const acts = {
+  const actions = {
     up: (row) => row.previousElementSibling?.before(row),
     down: (row) => row.nextElementSibling?.after(row),
     remove: (row) => row.remove(),
   };
-  const words = { up: "Flyttad upp", down: "Flyttad ned", remove: "Borttagen" };
+  const actionLabels = { up: "Flyttad upp", down: "Flyttad ned", remove: "Borttagen" };
 
-  const act = (/** @type {string} */ what, /** @type {HTMLElement} */ row, /** @type {HTMLElement} */ focus) => {
+  const runAction = (/** @type {string} */ action, /** @type {HTMLElement} */ row, /** @type {HTMLElement} */ focus) => {
     const neighbour = row.nextElementSibling ?? row.previousElementSibling;
-    acts[what](row);
-    changed(`${words[what]}. ${counted()}.`);
-    const next = what === "remove" ? neighbour?.querySelector(FIELDS) : focus;
+    actions[action](row);
+    announceChange(`${actionLabels[action]}. ${describeCount()}.`);
+    const next = action === "remove" ? neighbour?.querySelector(FIELDS) : focus;
     (next instanceof HTMLButtonElement && next.disabled ? row.querySelector(FIELDS) : next)?.focus();
   };
 
@@ -93,19 +93,19 @@ export function start(editor) {
     const row = button.closest("[data-row]");
     if (row && list.children.length + (button.dataset.act === "remove" ? -1 : 0) > 0) {
       event.preventDefault();
-      act(button.dataset.act, row, button);
+      runAction(button.dataset.act, row, button);
     } else if (row && !editor.dataset.word) { // the last att-sats is emptied, as the server would do it
       event.preventDefault();
-      row.replaceWith(blank(row));
+      row.replaceWith(cloneEmptyRow(row));
       list.querySelectorAll("textarea").forEach(grow);
-      changed("Borttagen. Ingen att-sats.");
+      announceChange("Borttagen. Ingen att-sats.");
       list.querySelector(FIELDS).focus();
     } else if ("add" in button.dataset && list.lastElementChild) {
       event.preventDefault(); // with no row to copy the server makes the first
-      const added = blank(list.lastElementChild);
+      const added = cloneEmptyRow(list.lastElementChild);
       list.append(added);
       added.querySelectorAll("textarea").forEach(grow);
-      changed(`Ny ${one}. ${counted()}.`);
+      announceChange(`Ny ${singular}. ${describeCount()}.`);
       added.querySelector(FIELDS).focus();
     }
   });
@@ -119,10 +119,10 @@ export function start(editor) {
       else if (event.target.value.trim()) editor.querySelector("[data-add]").click();
       return;
     }
-    const what = { ArrowUp: "up", ArrowDown: "down" }[event.key];
+    const action = { ArrowUp: "up", ArrowDown: "down" }[event.key];
     const row = /** @type {HTMLElement} */ (event.target).closest("[data-row]");
-    if (!event.altKey || !what || !row) return;
+    if (!event.altKey || !action || !row) return;
     event.preventDefault();
-    act(what, row, event.target);
+    runAction(action, row, event.target);
   });
 }

@@ -4,29 +4,29 @@
  * @module drop
  */
 
-/** @param {HTMLElement} part around the form; data-drop is the most bytes, data-too-large the words */
-export const start = (part) => {
-  const form = part.querySelector("form");
+/** @param {HTMLElement} container around the form; data-drop is the most bytes, data-too-large the words */
+export const start = (container) => {
+  const form = container.querySelector("form");
   const input = form.querySelector("input[type=file]");
 
   form.addEventListener("submit", (event) => {
-    const large = input.files[0]?.size > Number(part.dataset.drop);
-    if (large) event.preventDefault();
-    const words = large ? part.dataset.tooLarge : "Läser filen …";
-    part.querySelector("[data-told]").replaceChildren(Object.assign(document.createElement("p"), { textContent: words }));
+    const isTooLarge = input.files[0]?.size > Number(container.dataset.drop);
+    if (isTooLarge) event.preventDefault();
+    const message = isTooLarge ? container.dataset.tooLarge : "Läser filen …";
+    container.querySelector("[data-told]").replaceChildren(Object.assign(document.createElement("p"), { textContent: message }));
   });
 
   const hasFiles = (event) => event.dataTransfer.types.includes("Files");
   document.addEventListener("dragover", (event) => {
     if (!hasFiles(event)) return;
     event.preventDefault();
-    part.toggleAttribute("data-over", true);
+    container.toggleAttribute("data-over", true);
   });
-  document.addEventListener("dragleave", () => part.removeAttribute("data-over"));
+  document.addEventListener("dragleave", () => container.removeAttribute("data-over"));
   document.addEventListener("drop", (event) => {
     if (!hasFiles(event)) return;
     event.preventDefault();
-    part.removeAttribute("data-over");
+    container.removeAttribute("data-over");
     input.files = event.dataTransfer.files;
     form.requestSubmit();
   });

@@ -4,20 +4,20 @@
  * @module fields
  */
 
-/** @param {HTMLTextAreaElement} text */
-export function start(text) {
-  const box = document.getElementById(text.dataset.fields);
-  const list = box.querySelector("select");
+/** @param {HTMLTextAreaElement} textarea */
+export function start(textarea) {
+  const box = document.getElementById(textarea.dataset.fields);
+  const select = box.querySelector("select");
   const insert = () => {
-    const editor = text.closest("running-text")?.editor;
-    editor?.insertText(list.value);
+    const editor = textarea.closest("running-text")?.editor;
+    editor?.insertText(select.value);
     if (editor) return;
-    text.focus();
-    if (document.execCommand("insertText", false, list.value)) return; // so that it can be undone
-    text.setRangeText(list.value, text.selectionStart, text.selectionEnd, "end");
-    text.dispatchEvent(new Event("input", { bubbles: true }));
+    textarea.focus();
+    if (document.execCommand("insertText", false, select.value)) return; // so that it can be undone
+    textarea.setRangeText(select.value, textarea.selectionStart, textarea.selectionEnd, "end");
+    textarea.dispatchEvent(new Event("input", { bubbles: true }));
   };
-  if (document.activeElement !== text) text.setSelectionRange(text.value.length, text.value.length);
-  list.addEventListener("input", (event) => event.stopPropagation()); // choosing writes nothing
+  if (document.activeElement !== textarea) textarea.setSelectionRange(textarea.value.length, textarea.value.length);
+  select.addEventListener("input", (event) => event.stopPropagation()); // choosing writes nothing
   box.querySelector("button").addEventListener("click", insert);
 }

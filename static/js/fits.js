@@ -5,27 +5,27 @@
  */
 
 /** Fields of one kind, and what is written in them. */
-const KINDS = [
+const FIELD_PATTERNS = [
   ["[data-day] *", /\b(?:19|20)\d\d\b|\d\s?\/\s?\d|^\d{6}$|\d\.? (?:jan|feb|mar|apr|maj|jun|jul|aug|sep|okt|nov|dec)/i],
   ["[inputmode=email]", /@/],
   ["[type=tel]", /^\+?[\d\s()–-]{6,}$/],
   ["[inputmode=numeric]", /^(?:ca |€ ?)?\d[\d\s.,]*\D*$/],
 ];
-const LEVEL = /^(?:mycket|ganska|hög|låg|medel|medium|måttlig|liten|litet|små|stor|sannolik|osannolik|trolig|möjlig|allvarlig|lindrig|kännbar|försumbar|kritisk|katastrofal|röd|gul|grön|[hlms]$)/;
-const STEM = 5; // letters: "Lokalhyra" is "Lokaler"
+const RISK_LEVEL = /^(?:mycket|ganska|hög|låg|medel|medium|måttlig|liten|litet|små|stor|sannolik|osannolik|trolig|möjlig|allvarlig|lindrig|kännbar|försumbar|kritisk|katastrofal|röd|gul|grön|[hlms]$)/;
+const STEM_LENGTH = 5; // letters: "Lokalhyra" is "Lokaler"
 
 /** What budgets call the usual kinds of costs. */
-const ALSO = [[/^lön(?:er|e|\b)/, "personal"], [/^hyr(?:a|or)$/, "lokaler"], [/^konsult/, "externa"], [/^(?:overhead|oh\b)/, "indirekta"]];
+const COST_SYNONYMS = [[/^lön(?:er|e|\b)/, "personal"], [/^hyr(?:a|or)$/, "lokaler"], [/^konsult/, "externa"], [/^(?:overhead|oh\b)/, "indirekta"]];
 
-const stem = (/** @type {string} */ word) => (ALSO.find(([said]) => said.test(word.toLowerCase()))?.[1] ?? word.toLowerCase()).slice(0, STEM);
-const wordsOf = (/** @type {any} */ choice) => (choice.text ?? choice.labels[0].textContent).trim();
+const stem = (/** @type {string} */ word) => (COST_SYNONYMS.find(([pattern]) => pattern.test(word.toLowerCase()))?.[1] ?? word.toLowerCase()).slice(0, STEM_LENGTH);
+const choiceTextOf = (/** @type {any} */ choice) => (choice.text ?? choice.labels[0].textContent).trim();
 const choicesOf = (/** @type {Element} */ row) => [...row.querySelectorAll("option:not([value='']), [type=radio]")];
 
 /** Finds what a cell says in what can be chosen in a row. */
-export const choiceOf = (/** @type {Element} */ row, /** @type {string} */ cell) => choicesOf(row).find((one) => stem(wordsOf(one)) === stem(cell));
+export const findChoice = (/** @type {Element} */ row, /** @type {string} */ cell) => choicesOf(row).find((choice) => stem(choiceTextOf(choice)) === stem(cell));
 
 /** Takes back what is chosen in a row. */
-export const unchoose = (/** @type {Element} */ row) => choicesOf(row).forEach((one) => Object.assign(one, { selected: false, checked: false }));
+export const clearChoices = (/** @type {Element} */ row) => choicesOf(row).forEach((choice) => Object.assign(choice, { selected: false, checked: false }));
 
 /**
  * Chooses what one of the words says, when nothing is chosen in the row.
@@ -33,16 +33,16 @@ export const unchoose = (/** @type {Element} */ row) => choicesOf(row).forEach((
  * @param {string[]} words
  * @returns {string | undefined} the word that says what is chosen
  */
-export function choose(row, words) {
-  const chosen = choicesOf(row).find((one) => one.selected || one.checked);
-  if (chosen) return words.find((word) => choiceOf(row, word) === chosen);
-  const found = words.find((word) => choiceOf(row, word));
-  if (found) Object.assign(choiceOf(row, found), { selected: true, checked: true });
-  return found;
+export function selectChoice(row, words) {
+  const chosen = choicesOf(row).find((choice) => choice.selected || choice.checked);
+  if (chosen) return words.find((word) => findChoice(row, word) === chosen);
+  const matchingWord = words.find((word) => findChoice(row, word));
+  if (matchingWord) Object.assign(findChoice(row, matchingWord), { selected: true, checked: true });
+  return matchingWord;
 }
 
 /** Says whether a cell weighs a risk, "Hög (3)": nobody writes what is done about it so. */
-const isLevel = (/** @type {string} */ cell) => cell.toLowerCase().split(/[^a-zåäö]+/).filter(Boolean).every((word) => LEVEL.test(word));
+const isRiskLevel = (/** @type {string} */ cell) => cell.toLowerCase().split(/[^a-zåäö]+/).filter(Boolean).every((word) => RISK_LEVEL.test(word));
 
 const labelOf = (/** @type {HTMLInputElement} */ field) => (field.labels[0]?.textContent ?? "").trim().toLowerCase();
 
@@ -52,19 +52,19 @@ const labelOf = (/** @type {HTMLInputElement} */ field) => (field.labels[0]?.tex
  * @param {HTMLInputElement[]} fields
  * @returns {(number | undefined)[]} empty when the first row is no heading
  */
-function named(columns, fields) {
-  const takes = Array(columns.length).fill(undefined);
-  const find = (/** @type {(heading: string, label: string) => boolean} */ suits) => columns.forEach(([heading, ...cells], at) => {
-    const to = fields.findIndex((field, index) => !takes.includes(index) && suits(heading.toLowerCase(), labelOf(field))
-      && !(field.matches("textarea") && cells.every(isLevel)));
-    if (heading && takes[at] === undefined && to >= 0) takes[at] = to;
+function matchHeadings(columns, fields) {
+  const targets = Array(columns.length).fill(undefined);
+  const assignMatches = (/** @type {(heading: string, label: string) => boolean} */ matches) => columns.forEach(([heading, ...cells], columnIndex) => {
+    const target = fields.findIndex((field, index) => !targets.includes(index) && matches(heading.toLowerCase(), labelOf(field))
+      && !(field.matches("textarea") && cells.every(isRiskLevel)));
+    if (heading && targets[columnIndex] === undefined && target >= 0) targets[columnIndex] = target;
   });
-  find((heading, label) => label.startsWith(heading));
-  const same = takes.some((to) => to !== undefined);
-  find((heading, label) => heading.split(/\s+/).some((word) => word.startsWith(label.split(/\s+/)[0])));
-  const alike = takes.filter((to) => to !== undefined).length;
-  const isOver = columns.some(([heading, ...cells]) => heading && !isLevel(heading) && cells.every(isLevel));
-  return same || alike > 1 || (alike && isOver) ? takes : [];
+  assignMatches((heading, label) => label.startsWith(heading));
+  const hasPrefixMatch = targets.some((target) => target !== undefined);
+  assignMatches((heading, label) => heading.split(/\s+/).some((word) => word.startsWith(label.split(/\s+/)[0])));
+  const matchCount = targets.filter((target) => target !== undefined).length;
+  const hasRiskHeading = columns.some(([heading, ...cells]) => heading && !isRiskLevel(heading) && cells.every(isRiskLevel));
+  return hasPrefixMatch || matchCount > 1 || (matchCount && hasRiskHeading) ? targets : [];
 }
 
 /**
@@ -73,30 +73,30 @@ function named(columns, fields) {
  * @param {(cell: string) => boolean} isChoice says whether it is chosen in the row
  * @returns {{heading: boolean, takes: (number | undefined)[]}} for each column the number of its field
  */
-export function fitted(rows, fields, isChoice) {
+export function mapColumnsToFields(rows, fields, isChoice) {
   const width = Math.max(...rows.map((row) => row.length));
-  const columns = Array.from({ length: width }, (_, at) => rows.map((row) => row[at] ?? ""));
-  const names = rows.length > 1 ? named(columns, fields) : [];
-  const heading = names.length > 0;
-  const takes = heading ? names : Array(width).fill(undefined);
+  const columns = Array.from({ length: width }, (_, columnIndex) => rows.map((row) => row[columnIndex] ?? ""));
+  const headingTargets = rows.length > 1 ? matchHeadings(columns, fields) : [];
+  const heading = headingTargets.length > 0;
+  const targets = heading ? headingTargets : Array(width).fill(undefined);
   const cells = columns.map((column) => column.slice(Number(heading)).filter(Boolean));
-  const left = () => cells.flatMap((column, at) => (column.length && takes[at] === undefined ? [at] : []));
-  const free = () => fields.flatMap((_, at) => (takes.includes(at) ? [] : [at]));
+  const listUnmappedColumns = () => cells.flatMap((column, columnIndex) => (column.length && targets[columnIndex] === undefined ? [columnIndex] : []));
+  const listFreeFields = () => fields.flatMap((_, fieldIndex) => (targets.includes(fieldIndex) ? [] : [fieldIndex]));
 
-  for (const [kind, written] of KINDS) {
-    const to = free().filter((at) => fields[at].matches(kind));
-    const from = left().filter((at) => cells[at].every((cell) => written.test(cell)));
-    if (!heading || from.length === to.length) from.slice(0, to.length).forEach((at, index) => { takes[at] = to[index]; });
+  for (const [selector, pattern] of FIELD_PATTERNS) {
+    const freeFields = listFreeFields().filter((fieldIndex) => fields[fieldIndex].matches(selector));
+    const matchingColumns = listUnmappedColumns().filter((columnIndex) => cells[columnIndex].every((cell) => pattern.test(cell)));
+    if (!heading || matchingColumns.length === freeFields.length) matchingColumns.slice(0, freeFields.length).forEach((columnIndex, index) => { targets[columnIndex] = freeFields[index]; });
   }
 
-  const texts = free().filter((at) => !KINDS.some(([kind]) => fields[at].matches(kind)));
-  let from = left();
-  for (const isOther of [isChoice, isLevel]) {
-    if (from.length > texts.length) from = from.filter((at) => !cells[at].every(isOther));
+  const textFields = listFreeFields().filter((fieldIndex) => !FIELD_PATTERNS.some(([selector]) => fields[fieldIndex].matches(selector)));
+  let textColumns = listUnmappedColumns();
+  for (const isOther of [isChoice, isRiskLevel]) {
+    if (textColumns.length > textFields.length) textColumns = textColumns.filter((columnIndex) => !cells[columnIndex].every(isOther));
   }
-  const sure = heading ? from.filter((at) => at === 0 && texts[0] === 0) : from.slice(0, from.length > texts.length ? 1 : undefined);
-  for (const at of sure) {
-    if (!(fields[texts[0]]?.matches("textarea") && cells[at].every(isLevel))) takes[at] = texts.shift();
+  const unambiguousColumns = heading ? textColumns.filter((columnIndex) => columnIndex === 0 && textFields[0] === 0) : textColumns.slice(0, textColumns.length > textFields.length ? 1 : undefined);
+  for (const columnIndex of unambiguousColumns) {
+    if (!(fields[textFields[0]]?.matches("textarea") && cells[columnIndex].every(isRiskLevel))) targets[columnIndex] = textFields.shift();
   }
-  return { heading, takes };
+  return { heading, takes: targets };
 }

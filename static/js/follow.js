@@ -3,30 +3,30 @@
  * Without it, a link does the same.
  * @module follow
  */
-const EVERY = 2000; // milliseconds
+const POLL_MS = 2000; // milliseconds
 
 /**
- * @param {HTMLElement} part with data-follow, the address of the page it stands on, and inside it the
+ * @param {HTMLElement} container with data-follow, the address of the page it stands on, and inside it the
  *   live region that tells how far it has come
  */
-export const start = (part) => {
-  const told = part.querySelector("[aria-live]");
-  const ask = async () => {
+export const start = (container) => {
+  const status = container.querySelector("[aria-live]");
+  const poll = async () => {
     try {
-      const answer = await fetch(part.dataset.follow ?? "", { credentials: "same-origin" });
-      const page = new DOMParser().parseFromString(await answer.text(), "text/html");
-      const news = page.querySelector("[data-follow] [aria-live]");
-      if (answer.ok && news === null) {
+      const response = await fetch(container.dataset.follow ?? "", { credentials: "same-origin" });
+      const page = new DOMParser().parseFromString(await response.text(), "text/html");
+      const freshStatus = page.querySelector("[data-follow] [aria-live]");
+      if (response.ok && freshStatus === null) {
         window.location.reload();
         return;
       }
-      if (news !== null && told !== null && news.textContent !== told.textContent) {
-        told.replaceChildren(...Array.from(news.children, (child) => document.importNode(child, true)));
+      if (freshStatus !== null && status !== null && freshStatus.textContent !== status.textContent) {
+        status.replaceChildren(...Array.from(freshStatus.children, (child) => document.importNode(child, true)));
       }
     } catch {
       // The network is away for a while; the next time may do better.
     }
-    window.setTimeout(ask, EVERY);
+    window.setTimeout(poll, POLL_MS);
   };
-  window.setTimeout(ask, EVERY);
+  window.setTimeout(poll, POLL_MS);
 };

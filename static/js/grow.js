@@ -3,13 +3,13 @@
  * @module grow
  */
 
-/** @param {HTMLTextAreaElement} area */
-export function start(area) {
+/** @param {HTMLTextAreaElement} textarea */
+export function start(textarea) {
   if (CSS.supports("field-sizing", "content")) return; // base.css does it
   const fit = () => {
-    area.style.height = "auto"; // set from script: allowed by the CSP, unlike a style attribute
-    area.style.height = `${area.scrollHeight + 4}px`;
+    textarea.style.height = "auto"; // set from script: allowed by the CSP, unlike a style attribute
+    textarea.style.height = `${textarea.scrollHeight + 4}px`;
   };
-  area.addEventListener("input", fit);
+  textarea.addEventListener("input", fit);
   fit();
 }

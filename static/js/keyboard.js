@@ -8,7 +8,7 @@
  * @param {string} selector
  * @returns {boolean} whether there was one
  */
-function follow(selector) {
+function clickIfPresent(selector) {
   const target = /** @type {HTMLElement | null} */ (document.querySelector(selector));
   target?.click();
   return target !== null;
@@ -17,11 +17,11 @@ function follow(selector) {
 /** @param {KeyboardEvent} event */
 function onKey(event) {
   if (event.defaultPrevented || event.isComposing) return;
-  const next = (event.ctrlKey || event.metaKey) && event.key === "Enter";
-  if (next && (follow("[data-editor-save-next]") || follow("[data-editor-next]"))) event.preventDefault();
+  const isNextKey = (event.ctrlKey || event.metaKey) && event.key === "Enter";
+  if (isNextKey && (clickIfPresent("[data-editor-save-next]") || clickIfPresent("[data-editor-next]"))) event.preventDefault();
   if (!event.altKey) return;
-  if (event.key === "ArrowDown" && follow("[data-editor-next]")) event.preventDefault();
-  if (event.key === "ArrowUp" && follow("[data-editor-previous]")) event.preventDefault();
+  if (event.key === "ArrowDown" && clickIfPresent("[data-editor-next]")) event.preventDefault();
+  if (event.key === "ArrowUp" && clickIfPresent("[data-editor-previous]")) event.preventDefault();
 }
 
 /** The same listener is added only once, however many §§ are opened. */

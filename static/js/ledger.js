@@ -5,51 +5,51 @@
  */
 
 export const NUMBER = /^[-−]?\d[\d\s\u00a0\u202f.,']*(?:[tm]?kr|sek|:-)?$/i;
-export const NOTHING = /^[-–−]\s*(?:kr)?$/; // how a sheet shows 0 kr
+export const ZERO_AMOUNT = /^[-–−]\s*(?:kr)?$/; // how a sheet shows 0 kr
 const YEAR = /^(?:år )?(?:19|20)\d\d$/i;
 // A name only proposes that a row is a sum; the amounts decide.
 const SUM = /^(?:del|slut)?(?:summa|total)|^s:a\b|\b(?:summa|totalt?|s:a)[:.]?$/i;
 const PHASE = /^kostnader\b(?! för)/i;
-const CHOICE = /slag|typ|form|kategori/i; // what is chosen in a list
-const NO_AMOUNT = /konto|antal|nummer|\bnr\b|omfattning|procent|%|timmar|månader|pris/i;
-const PAYS = /betal|finansi/i;
+const CHOICE_HEADING = /slag|typ|form|kategori/i; // what is chosen in a list
+const NON_AMOUNT_HEADING = /konto|antal|nummer|\bnr\b|omfattning|procent|%|timmar|månader|pris/i;
+const PAYER_HEADING = /betal|finansi/i;
 const PAYER = /kommun|region|förbund|kassan|förmedling|förening|stiftelse|^egn?a |^själva?$|\bab$/i;
-const MANY = 100; // and more is an amount, beside
-const A_COST = 1_000;
+const QUANTITY_LIMIT = 100; // and more is an amount, beside
+const LARGE_AMOUNT = 1_000;
 
-const rest = (/** @type {string[]} */ row) => row.slice(1).filter(Boolean);
-const hasAmounts = (/** @type {string[]} */ row) => rest(row).some((cell) => NUMBER.test(cell));
-const isHeading = (/** @type {string[]} */ row) => rest(row).length > 0
-  && rest(row).every((cell) => YEAR.test(cell) || !(NUMBER.test(cell) || NOTHING.test(cell)));
+const valueCellsOf = (/** @type {string[]} */ row) => row.slice(1).filter(Boolean);
+const hasAmounts = (/** @type {string[]} */ row) => valueCellsOf(row).some((cell) => NUMBER.test(cell));
+const isHeading = (/** @type {string[]} */ row) => valueCellsOf(row).length > 0
+  && valueCellsOf(row).every((cell) => YEAR.test(cell) || !(NUMBER.test(cell) || ZERO_AMOUNT.test(cell)));
 
 /**
  * Finds the costs, the part of the sheet that each stands in, and what the columns are called.
  * @param {string[][]} rows
  * @returns {{heading: string[], wanted: {cells: string[], part: string}[], sums: string[]}}
  */
-export function sorted(rows) {
-  const first = rows.findIndex((row) => hasAmounts(row) && !isHeading(row));
-  const heading = rows.slice(0, Math.max(first, 0)).find(isHeading) ?? [];
-  const named = rows.some((row) => hasAmounts(row) && row.some((cell) => cell && !NUMBER.test(cell)));
+export function classifyRows(rows) {
+  const firstAmountRow = rows.findIndex((row) => hasAmounts(row) && !isHeading(row));
+  const heading = rows.slice(0, Math.max(firstAmountRow, 0)).find(isHeading) ?? [];
+  const hasNamedRows = rows.some((row) => hasAmounts(row) && row.some((cell) => cell && !NUMBER.test(cell)));
   const wordsOf = (/** @type {string[]} */ cells) => cells.filter((cell) => cell && !NUMBER.test(cell));
-  const looksLikeSum = (/** @type {string[]} */ cells) => SUM.test(wordsOf(cells)[0] ?? "") || (named && !wordsOf(cells).length);
-  const isRepeated = (/** @type {string[]} */ cells) => heading.length > 0 && rest(cells).join() === rest(heading).join();
-  const wanted = [];
+  const looksLikeSum = (/** @type {string[]} */ cells) => SUM.test(wordsOf(cells)[0] ?? "") || (hasNamedRows && !wordsOf(cells).length);
+  const isRepeated = (/** @type {string[]} */ cells) => heading.length > 0 && valueCellsOf(cells).join() === valueCellsOf(heading).join();
+  const costRows = [];
   const sums = [];
-  let part = "";
-  rows.forEach((cells, at) => {
+  let section = "";
+  rows.forEach((cells, index) => {
     const words = wordsOf(cells);
-    const below = rows.slice(at + 1).filter((row) => !looksLikeSum(row) && !isRepeated(row));
-    if (first >= 0 && words.length > 0 && cells.filter(Boolean).length === 1) [part] = words;
+    const below = rows.slice(index + 1).filter((row) => !looksLikeSum(row) && !isRepeated(row));
+    if (firstAmountRow >= 0 && words.length > 0 && cells.filter(Boolean).length === 1) [section] = words;
     else if (isRepeated(cells)) return;
-    else if (looksLikeSum(cells) && [wanted.map((row) => row.cells).reverse(), below].some((others) => addsUp(cells, others))) {
-      sums.push(describe(words[0] ?? "Rad utan namn", cells.filter((cell) => NUMBER.test(cell))));
-    } else wanted.push({ cells, part });
+    else if (looksLikeSum(cells) && [costRows.map((row) => row.cells).reverse(), below].some((others) => addsUp(cells, others))) {
+      sums.push(describeAmounts(words[0] ?? "Rad utan namn", cells.filter((cell) => NUMBER.test(cell))));
+    } else costRows.push({ cells, part: section });
   });
-  return { heading: withSum(wanted.map(({ cells }) => cells), heading), wanted, sums };
+  return { heading: labelSumColumn(costRows.map(({ cells }) => cells), heading), wanted: costRows, sums };
 }
 
-const describe = (/** @type {string} */ name, /** @type {string[]} */ amounts) => (amounts.length ? `${name} (${amounts.join("; ")})` : name);
+const describeAmounts = (/** @type {string} */ name, /** @type {string[]} */ amounts) => (amounts.length ? `${name} (${amounts.join("; ")})` : name);
 
 /**
  * Says whether each amount of a row is the sum of a column in the nearest rows, apart from rounding.
@@ -57,30 +57,30 @@ const describe = (/** @type {string} */ name, /** @type {string[]} */ amounts) =
  * @param {string[][]} others the nearest first
  */
 function addsUp(cells, others) {
-  const signed = (/** @type {string} */ cell) => (NUMBER.test(cell) ? value(cell.replace(/\.(\d\d?)$/, ",$1")) * (/^[-−]/.test(cell) ? -1 : 1) : 0);
-  const amounts = cells.map(signed).filter(Boolean);
+  const parseSigned = (/** @type {string} */ cell) => (NUMBER.test(cell) ? parseAmount(cell.replace(/\.(\d\d?)$/, ",$1")) * (/^[-−]/.test(cell) ? -1 : 1) : 0);
+  const amounts = cells.map(parseSigned).filter(Boolean);
   const totals = [];
   return !amounts.length || others.some((row, count) => {
-    row.forEach((cell, at) => { totals[at] = (totals[at] ?? 0) + signed(cell); });
+    row.forEach((cell, index) => { totals[index] = (totals[index] ?? 0) + parseSigned(cell); });
     const candidates = [...totals, totals.reduce((sum, total) => sum + total, 0)];
     return amounts.every((amount) => candidates.some((total) => Math.abs(total - amount) <= (count + 1) / 2));
   });
 }
 
-const value = (/** @type {string} */ cell) => Number((cell ?? "").replace(/[^\d,]/g, "").replace(",", ".")) || 0;
+const parseAmount = (/** @type {string} */ cell) => Number((cell ?? "").replace(/[^\d,]/g, "").replace(",", ".")) || 0;
 
 /**
  * Calls the last column a sum when nothing else is said and it is the sum of those before.
  * @param {string[][]} rows
  * @param {string[]} heading
  */
-function withSum(rows, heading) {
+function labelSumColumn(rows, heading) {
   const last = Math.max(0, ...rows.map((row) => row.length)) - 1;
   const isSum = rows.every((row) => {
-    const amounts = row.slice(0, last).filter((cell) => NUMBER.test(cell)).map(value);
-    return amounts.length > 1 && amounts.reduce((sum, one) => sum + one, 0) === value(row[last]);
+    const amounts = row.slice(0, last).filter((cell) => NUMBER.test(cell)).map(parseAmount);
+    return amounts.length > 1 && amounts.reduce((sum, amount) => sum + amount, 0) === parseAmount(row[last]);
   });
-  return last > 0 && isSum && !heading[last] ? Array.from({ length: last + 1 }, (_, at) => (at < last ? heading[at] ?? "" : "Summa")) : heading;
+  return last > 0 && isSum && !heading[last] ? Array.from({ length: last + 1 }, (_, index) => (index < last ? heading[index] ?? "" : "Summa")) : heading;
 }
 
 /**
@@ -89,33 +89,33 @@ function withSum(rows, heading) {
  * @param {string[][]} rows
  * @returns {{periods: string[], rows: string[][], left: string[], sums: string[]} | null} left: amounts outside the phases
  */
-export function byPhase(rows) {
+export function pivotByPhase(rows) {
   const filled = rows.map((row) => row.filter(Boolean));
   if (filled.some((row) => row.length > 2)) return null;
-  const lines = filled.filter(([, cell]) => NUMBER.test(cell ?? "") && value(cell))
-    .map(([name, cell]) => ({ name: name.replace(/\s+/g, " "), cell, ore: Math.round(value(cell) * (/^[-−]/.test(cell) ? -100 : 100)) }));
+  const lines = filled.filter(([, cell]) => NUMBER.test(cell ?? "") && parseAmount(cell))
+    .map(([name, cell]) => ({ name: name.replace(/\s+/g, " "), cell, ore: Math.round(parseAmount(cell) * (/^[-−]/.test(cell) ? -100 : 100)) }));
   const groups = [];
-  for (let at = 0; at < lines.length; at += 1) {
+  for (let index = 0; index < lines.length; index += 1) {
     let sum = 0;
-    const count = lines.slice(at + 1).findIndex(({ ore }) => (sum += ore) === lines[at].ore) + 1;
-    if (count < 2 || SUM.test(lines[at].name)) continue;
-    groups.push({ head: lines[at], costs: lines.slice(at + 1, at + 1 + count) });
-    at += count;
+    const count = lines.slice(index + 1).findIndex(({ ore }) => (sum += ore) === lines[index].ore) + 1;
+    if (count < 2 || SUM.test(lines[index].name)) continue;
+    groups.push({ head: lines[index], costs: lines.slice(index + 1, index + 1 + count) });
+    index += count;
   }
-  const phases = groups.filter((one) => PHASE.test(one.head.name)
-    || groups.some((other) => other !== one && other.costs.some(({ name }) => one.costs.some((cost) => cost.name === name))));
+  const phases = groups.filter((group) => PHASE.test(group.head.name)
+    || groups.some((other) => other !== group && other.costs.some(({ name }) => group.costs.some((cost) => cost.name === name))));
   if (!phases.length) return null;
 
   const table = [];
-  phases.forEach(({ costs }, at) => costs.forEach(({ name, cell }) => {
-    const isFree = (/** @type {string[]} */ row) => row[0] === name && !row[at + 1];
+  phases.forEach(({ costs }, index) => costs.forEach(({ name, cell }) => {
+    const isFree = (/** @type {string[]} */ row) => row[0] === name && !row[index + 1];
     if (!table.some(isFree)) table.push([name, ...phases.map(() => "")]);
-    table.find(isFree)[at + 1] = cell;
+    table.find(isFree)[index + 1] = cell;
   }));
   const periods = phases.map(({ head }) => (/\((.+)\)/.exec(head.name)?.[1] ?? head.name).replace(/^(?:kostnader|år) (?=\d)/i, ""));
-  const taken = phases.flatMap(({ head, costs }) => [head, ...costs]);
-  const left = lines.filter((line) => !taken.includes(line)).map(({ name, cell }) => describe(name, [cell]));
-  return { periods, rows: [["", ...periods], ...table], left, sums: phases.map(({ head }) => describe(head.name, [head.cell])) };
+  const phaseLines = phases.flatMap(({ head, costs }) => [head, ...costs]);
+  const otherAmounts = lines.filter((line) => !phaseLines.includes(line)).map(({ name, cell }) => describeAmounts(name, [cell]));
+  return { periods, rows: [["", ...periods], ...table], left: otherAmounts, sums: phases.map(({ head }) => describeAmounts(head.name, [head.cell])) };
 }
 
 /**
@@ -126,12 +126,12 @@ export function byPhase(rows) {
  * @returns {number} how many columns are lacking; nothing is changed then
  */
 export function namePeriods(form, periods) {
-  const heads = [...form.querySelectorAll("input[name^=periods-]")];
-  const wanted = periods.filter((name) => !heads.some((head) => head.value === name));
-  const free = heads.filter((head, at) => !periods.includes(head.value)
-    && [...form.querySelectorAll(`input[name$=-amounts-${at}]`)].every((amount) => !amount.value));
-  if (free.length < wanted.length) return wanted.length - free.length;
-  if (wanted.length) free.forEach((head, at) => { head.value = wanted[at] ?? ""; });
+  const nameInputs = [...form.querySelectorAll("input[name^=periods-]")];
+  const newPeriods = periods.filter((name) => !nameInputs.some((head) => head.value === name));
+  const freeInputs = nameInputs.filter((head, index) => !periods.includes(head.value)
+    && [...form.querySelectorAll(`input[name$=-amounts-${index}]`)].every((amount) => !amount.value));
+  if (freeInputs.length < newPeriods.length) return newPeriods.length - freeInputs.length;
+  if (newPeriods.length) freeInputs.forEach((head, index) => { head.value = newPeriods[index] ?? ""; });
   return 0;
 }
 
@@ -148,44 +148,44 @@ const periodOf = (/** @type {HTMLInputElement} */ field) => field.form.elements[
  * @param {(cell: string) => boolean} isChoice says whether it is chosen in the row
  * @returns {(number | undefined)[]}
  */
-export function columns(rows, heading, fields, isChoice) {
-  const cells = Array.from({ length: Math.max(...rows.map((row) => row.length)) }, (_, at) => rows.map((row) => row[at]).filter(Boolean));
-  const used = cells.flatMap((column, at) => (column.length && !isSumOf(heading, at) ? [at] : []));
-  const isWords = (/** @type {number} */ at) => (at === 0 && cells[at].every((cell) => YEAR.test(cell)))
-    || !(cells[at].some((cell) => NUMBER.test(cell)) || cells[at].every((cell) => NOTHING.test(cell)));
-  const words = used.filter(isWords);
-  const amounts = paid(rows, used.filter((at) => !isWords(at) && !(at < words[0]) && !NO_AMOUNT.test(heading[at] ?? "")));
+export function mapBudgetColumns(rows, heading, fields, isChoice) {
+  const cells = Array.from({ length: Math.max(...rows.map((row) => row.length)) }, (_, index) => rows.map((row) => row[index]).filter(Boolean));
+  const usedColumns = cells.flatMap((column, index) => (column.length && !isSumColumn(heading, index) ? [index] : []));
+  const isTextColumn = (/** @type {number} */ index) => (index === 0 && cells[index].every((cell) => YEAR.test(cell)))
+    || !(cells[index].some((cell) => NUMBER.test(cell)) || cells[index].every((cell) => ZERO_AMOUNT.test(cell)));
+  const textColumns = usedColumns.filter(isTextColumn);
+  const amounts = selectCostColumns(rows, usedColumns.filter((index) => !isTextColumn(index) && !(index < textColumns[0]) && !NON_AMOUNT_HEADING.test(heading[index] ?? "")));
 
-  const takes = Array(cells.length).fill(undefined);
-  const named = words.filter((at) => !CHOICE.test(heading[at] ?? ""));
-  const payer = fields.findIndex((field) => field.matches("[list]"));
-  const pays = named.slice(1).find((at) => PAYS.test(heading[at] ?? "") || cells[at].every((cell) => PAYER.test(cell)));
-  if (payer > 0 && pays) takes[pays] = payer;
-  const what = named.filter((at) => takes[at] === undefined);
-  const told = what.filter((at) => !cells[at].every(isChoice));
+  const targets = Array(cells.length).fill(undefined);
+  const nameColumns = textColumns.filter((index) => !CHOICE_HEADING.test(heading[index] ?? ""));
+  const payerField = fields.findIndex((field) => field.matches("[list]"));
+  const payerColumn = nameColumns.slice(1).find((index) => PAYER_HEADING.test(heading[index] ?? "") || cells[index].every((cell) => PAYER.test(cell)));
+  if (payerField > 0 && payerColumn) targets[payerColumn] = payerField;
+  const descriptionColumns = nameColumns.filter((index) => targets[index] === undefined);
+  const freeTextColumns = descriptionColumns.filter((index) => !cells[index].every(isChoice));
   // What a cost is may stand in several columns: "Handledare", "80 %".
-  if (!fields[0].matches(".budget-amount")) (told.length ? told : what).slice(0, payer > 0 ? undefined : 1).forEach((at) => { takes[at] = 0; });
+  if (!fields[0].matches(".budget-amount")) (freeTextColumns.length ? freeTextColumns : descriptionColumns).slice(0, payerField > 0 ? undefined : 1).forEach((index) => { targets[index] = 0; });
 
-  const free = fields.flatMap((field, at) => (field.matches(".budget-amount") ? [at] : []));
-  const called = heading.map((cell) => free.find((at) => cell && periodOf(fields[at]) === cell.replace(/^år /i, "")));
-  const isCalled = called.some((at) => at !== undefined);
-  amounts.forEach((at) => { takes[at] = isCalled ? called[at] : free.shift(); });
-  return takes;
+  const amountFields = fields.flatMap((field, index) => (field.matches(".budget-amount") ? [index] : []));
+  const periodTargets = heading.map((cell) => amountFields.find((index) => cell && periodOf(fields[index]) === cell.replace(/^år /i, "")));
+  const hasPeriodHeadings = periodTargets.some((index) => index !== undefined);
+  amounts.forEach((index) => { targets[index] = hasPeriodHeadings ? periodTargets[index] : amountFields.shift(); });
+  return targets;
 }
 
 /**
  * Leaves out how many, and the price of each.
  * @param {string[][]} rows
- * @param {number[]} columns of numbers
+ * @param {number[]} numberColumns of numbers
  */
-function paid(rows, columns) {
-  const isBig = rows.some((row) => columns.some((at) => value(row[at]) >= A_COST));
-  const many = columns.filter((at) => isBig && rows.every((row) => value(row[at]) < MANY));
-  const costs = columns.filter((at) => !many.includes(at));
+function selectCostColumns(rows, numberColumns) {
+  const hasLargeAmounts = rows.some((row) => numberColumns.some((index) => parseAmount(row[index]) >= LARGE_AMOUNT));
+  const quantityColumns = numberColumns.filter((index) => hasLargeAmounts && rows.every((row) => parseAmount(row[index]) < QUANTITY_LIMIT));
+  const costs = numberColumns.filter((index) => !quantityColumns.includes(index));
   const last = costs.at(-1);
-  const isPrice = (/** @type {number} */ at) => at !== last
-    && many.some((number) => rows.every((row) => value(row[at]) * value(row[number]) === value(row[last])));
-  return costs.filter((at) => !isPrice(at));
+  const isPrice = (/** @type {number} */ index) => index !== last
+    && quantityColumns.some((quantityColumn) => rows.every((row) => parseAmount(row[index]) * parseAmount(row[quantityColumn]) === parseAmount(row[last])));
+  return costs.filter((index) => !isPrice(index));
 }
 
-export const isSumOf = (/** @type {string[]} */ heading, /** @type {number} */ at) => SUM.test(heading[at] ?? "");
+export const isSumColumn = (/** @type {string[]} */ heading, /** @type {number} */ index) => SUM.test(heading[index] ?? "");

@@ -3,7 +3,7 @@
  * @module main
  */
 import { enliven } from "./alive.js";
-import { tidy } from "./tidy.js";
+import { deleteStaleCaches } from "./tidy.js";
 
 document.documentElement.classList.remove("no-js");
 
@@ -15,11 +15,11 @@ for (const tab of document.querySelectorAll(":is(.site-places, .section-nav) [ar
 
 // The mark tells tests that nothing more will come alive on the page.
 enliven(document).finally(() => document.documentElement.classList.add("js-ready"));
-tidy().catch(() => {}); // a browser that hides what it keeps keeps nothing
+deleteStaleCaches().catch(() => {}); // a browser that hides what it keeps keeps nothing
 
 // Notes that were written without network go as soon as any page is open with it.
-const unsent = async () => {
-  const some = Object.values(localStorage).some((copy) => copy.includes('"to":'));
-  if (some || document.querySelector("[data-anywhere]")) await (await import("./unsent.js")).send();
+const sendUnsentDrafts = async () => {
+  const hasUnsent = Object.values(localStorage).some((draft) => draft.includes('"to":'));
+  if (hasUnsent || document.querySelector("[data-anywhere]")) await (await import("./unsent.js")).send();
 };
-unsent().catch(() => {}); // they stay on the device for the next page
+sendUnsentDrafts().catch(() => {}); // they stay on the device for the next page

@@ -11,7 +11,7 @@ const TYPES = { decimal: "1", "lower-alpha": "a", "lower-latin": "a", "upper-alp
 
 /** @param {number} number */
 function toRoman(number) {
-  const [letters, value] = ROMAN.find(([, least]) => least <= number) ?? [];
+  const [letters, value] = ROMAN.find(([, minimum]) => minimum <= number) ?? [];
   return letters ? letters + toRoman(number - value) : "";
 }
 
@@ -34,28 +34,28 @@ function readLabel(label, level) {
 /**
  * Reads a paragraph of Word or Outlook that tells its level in a style, and takes its label out of it.
  * @param {Element} paragraph
- * @param {(element: Element) => string} lookOf
+ * @param {(element: Element) => string} styleOf
  * @returns {ListItem | null}
  */
-export function takeWordLabel(paragraph, lookOf) {
-  const level = /mso-list:\s*l\d+\s+level(\d)/.exec(lookOf(paragraph))?.[1];
-  const sign = level && [...paragraph.querySelectorAll("span")].find((span) => /mso-list:\s*ignore/.test(lookOf(span)));
-  if (!sign) return null;
-  sign.remove();
-  const label = sign.textContent.replace(/\s+/g, " ").trim();
+export function takeWordLabel(paragraph, styleOf) {
+  const level = /mso-list:\s*l\d+\s+level(\d)/.exec(styleOf(paragraph))?.[1];
+  const labelSpan = level && [...paragraph.querySelectorAll("span")].find((span) => /mso-list:\s*ignore/.test(styleOf(span)));
+  if (!labelSpan) return null;
+  labelSpan.remove();
+  const label = labelSpan.textContent.replace(/\s+/g, " ").trim();
   return paragraph.matches("p, div") ? readLabel(label, level - 1) : { label };
 }
 
 /**
  * Returns a function that reads each <li> in turn, with the label that its list gives it.
  * @param {string} html whose style sheet has Word's label patterns, as in "%1)"
- * @param {(element: Element) => string} lookOf
+ * @param {(element: Element) => string} styleOf
  * @returns {(item: HTMLLIElement) => ListItem}
  */
-export function createListReader(html, lookOf) {
+export function createListReader(html, styleOf) {
   const patterns = new Map([...html.matchAll(/@list (l\d+):level(\d)\s*\{[^}]*?mso-level-text:\s*"?([^";]*)/g)]
     .map(([, list, level, pattern]) => [`${list} ${level}`, pattern.replaceAll("\\", "")]));
-  const latest = new Map(); // by list element
+  const lastNumbers = new Map(); // by list element
   const numbers = []; // by level, for labels such as 3.1
   return (item) => {
     const list = item.parentElement;
@@ -63,15 +63,15 @@ export function createListReader(html, lookOf) {
     for (let outer = list.parentElement?.closest("ul, ol"); outer; outer = outer.parentElement?.closest("ul, ol")) depth += 1;
     const level = item.dataset.ariaLevel ? Math.max(0, item.dataset.ariaLevel - 1) || 0 : depth; // Word for the web nests nothing
     if (!list.matches("ol")) return readLabel("", level);
-    const number = item.value || (latest.get(list) ?? list.start - 1) + 1;
-    latest.set(list, number);
-    const style = [item, list].map((element) => /list-style(?:-type)?:\s*([^;]+)/.exec(lookOf(element))?.[1].trim()).find(Boolean) ?? "";
+    const number = item.value || (lastNumbers.get(list) ?? list.start - 1) + 1;
+    lastNumbers.set(list, number);
+    const style = [item, list].map((element) => /list-style(?:-type)?:\s*([^;]+)/.exec(styleOf(element))?.[1].trim()).find(Boolean) ?? "";
     const type = TYPES[style] ?? (list.type || "1");
     numbers[level] = formatNumber(type, number);
-    const [, wordList, wordLevel] = /mso-list:\s*(l\d+)\s+level(\d)/.exec(lookOf(item)) ?? [];
+    const [, wordList, wordLevel] = /mso-list:\s*(l\d+)\s+level(\d)/.exec(styleOf(item)) ?? [];
     const pattern = item.dataset.leveltext ?? patterns.get(`${wordList} ${wordLevel}`);
     const literal = /^["'](.+)["']$/.exec(style)?.[1].trim(); // the new Outlook writes each label out
-    const usual = `${numbers[level]}${type === "a" ? ")" : "."}`;
-    return readLabel(literal ?? pattern?.replace(/%(\d)/g, (_, place) => numbers[place - 1] ?? numbers[level]) ?? usual, level);
+    const defaultLabel = `${numbers[level]}${type === "a" ? ")" : "."}`;
+    return readLabel(literal ?? pattern?.replace(/%(\d)/g, (_, position) => numbers[position - 1] ?? numbers[level]) ?? defaultLabel, level);
   };
 }

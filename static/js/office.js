@@ -4,7 +4,7 @@
  */
 import { bodyOf, gridOf, isPrintableLink } from "./clipboard.js";
 import { createListReader, takeWordLabel } from "./office-lists.js";
-import { readLooks, removeUnprinted } from "./office-printed.js";
+import { createStyleReader, removeUnprinted } from "./office-printed.js";
 import { formatLabel, guessHead, makeTable, textOf } from "./words.js";
 
 const HEADINGS = "h1, h2, h3, h4, h5, h6, [role=heading], .MsoTitle";
@@ -14,10 +14,10 @@ const SCRIPTS = { super: ["0123456789+-()", "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻�
 /** @typedef {import("./words.js").Node} Node */
 /** @typedef {{bold?: boolean, italic?: boolean, href?: string, script?: string, keepsLines?: boolean}} Format */
 
-/** @param {Element} element @param {string} look @param {Format} outer @returns {Format} */
-function readFormat(element, look, outer) {
-  const value = (name) => [...look.matchAll(new RegExp(`(?:^|;)\\s*${name}:\\s*([\\w-]+)`, "g"))].at(-1)?.[1];
-  const [weight, slant, align] = [value("font-weight"), value("font-style"), value("vertical-align")];
+/** @param {Element} element @param {string} style @param {Format} outer @returns {Format} */
+function readFormat(element, style, outer) {
+  const readProperty = (name) => [...style.matchAll(new RegExp(`(?:^|;)\\s*${name}:\\s*([\\w-]+)`, "g"))].at(-1)?.[1];
+  const [weight, slant, align] = [readProperty("font-weight"), readProperty("font-style"), readProperty("vertical-align")];
   const href = element.matches("a") ? element.getAttribute("href")?.trim() ?? "" : "";
   const isRaised = element.matches("sup, .MsoFootnoteReference, .MsoEndnoteReference") || align === "super";
   return {
@@ -37,14 +37,14 @@ function applyScript(text, script) {
 
 /** Removes the spaces that HTML does not show. @param {Node[]} runs */
 function trimRuns(runs) {
-  const kept = [];
+  const trimmed = [];
   for (const run of runs) {
-    const text = run.text.replace(kept.length ? (kept.at(-1).text.endsWith(" ") ? /^ +/ : /^/) : /^\s+/, "");
-    if (text) kept.push({ ...run, text });
+    const text = run.text.replace(trimmed.length ? (trimmed.at(-1).text.endsWith(" ") ? /^ +/ : /^/) : /^\s+/, "");
+    if (text) trimmed.push({ ...run, text });
   }
-  while (kept.length && !kept.at(-1).text.trim()) kept.pop();
-  if (kept.length) kept.at(-1).text = kept.at(-1).text.trimEnd();
-  return kept;
+  while (trimmed.length && !trimmed.at(-1).text.trim()) trimmed.pop();
+  if (trimmed.length) trimmed.at(-1).text = trimmed.at(-1).text.trimEnd();
+  return trimmed;
 }
 
 /** A cell holds one line. Numbers that stood apart get a semicolon, or 100 and 200 would read 100 200. @param {Node[]} blocks @returns {Node} */
@@ -55,23 +55,23 @@ export function joinBlocks(blocks) {
   const join = (part) => part.map(({ text }) => text).join("");
   const joined = runs.map((run, index) => {
     if (run.text !== "\t") return run;
-    const partsNumbers = /\d *$/.test(join(runs.slice(Math.max(index - 4, 0), index))) && /^\s*[-–−]?\s*\d/.test(join(runs.slice(index + 1, index + 6)));
-    return { ...run, text: partsNumbers ? "; " : " " };
+    const separatesNumbers = /\d *$/.test(join(runs.slice(Math.max(index - 4, 0), index))) && /^\s*[-–−]?\s*\d/.test(join(runs.slice(index + 1, index + 6)));
+    return { ...run, text: separatesNumbers ? "; " : " " };
   });
   return { type: "paragraph", content: trimRuns(joined) };
 }
 
 /** @param {string} html @returns {{blocks: Node[], message: string}} the message says what was left out */
 export function readOffice(html) {
-  const lookOf = readLooks(html);
+  const styleOf = createStyleReader(html);
   const body = bodyOf(html, { keepDeleted: true });
-  const message = removeUnprinted(body, lookOf);
-  const readListItem = createListReader(html, lookOf);
+  const message = removeUnprinted(body, styleOf);
+  const readListItem = createListReader(html, styleOf);
 
   /** @param {HTMLTableElement} table @param {Format} format @returns {Node[]} */
   function readTable(table, format) {
     const caption = table.caption ? readBlocks(table.caption, format) : [];
-    const readCell = (cell) => readBlocks(cell, readFormat(cell, lookOf(cell), format));
+    const readCell = (cell) => readBlocks(cell, readFormat(cell, styleOf(cell), format));
     const grid = gridOf(table, readCell, []).filter((row, index) => !table.rows[index].hidden && row.some((cell) => cell.length));
     // Mail and web pages use tables for layout too.
     const isLayout = grid.every((row) => row.length === 1) && (grid.length === 1 || grid.some(([cell]) => cell.length > 1));
@@ -90,7 +90,7 @@ export function readOffice(html) {
     const blocks = [];
     let runs = [];
     let item = null; // the list item whose first line has not come yet
-    let headings = 0;
+    let headingDepth = 0;
 
     function endLine() {
       const content = trimRuns(runs);
@@ -98,14 +98,14 @@ export function readOffice(html) {
       if (!content.length) return;
       if (item?.label) content.unshift({ type: "text", text: `${item.label} ` });
       if (item?.attrs) blocks.push({ type: "point", attrs: item.attrs, content });
-      else blocks.push(headings ? { type: "heading", content: content.map(withoutBold) } : { type: "paragraph", content });
+      else blocks.push(headingDepth ? { type: "heading", content: content.map(withoutBold) } : { type: "paragraph", content });
       item = null;
     }
 
     function addText(text, { bold, italic, href, script }) {
       const marks = [href && { type: "link", attrs: { href } }, bold && { type: "bold" }, italic && { type: "italic" }].filter(Boolean);
-      const words = text.replace(/[ \0-\x1f\x7f\u2028\u2029]+/g, " ").replace(/ ?\u00a0[ \u00a0]+/g, " ");
-      runs.push({ type: "text", text: script ? applyScript(words, script) : words, marks });
+      const normalized = text.replace(/[ \0-\x1f\x7f\u2028\u2029]+/g, " ").replace(/ ?\u00a0[ \u00a0]+/g, " ");
+      runs.push({ type: "text", text: script ? applyScript(normalized, script) : normalized, marks });
     }
 
     function visit(node, outer) {
@@ -116,24 +116,24 @@ export function readOffice(html) {
         });
       }
       if (!(node instanceof Element)) return;
-      if (lookOf(node).includes("mso-tab-count")) {
+      if (styleOf(node).includes("mso-tab-count")) {
         runs.push({ type: "text", text: "\t" });
         return;
       }
-      const format = readFormat(node, lookOf(node), outer);
+      const format = readFormat(node, styleOf(node), outer);
       const [isBlock, isHeading] = [node.matches(BLOCKS), node.matches(HEADINGS)];
       if (isBlock || node.matches("br, table")) endLine();
       if (node.matches("table")) {
         blocks.push(...readTable(node, format));
         return;
       }
-      const own = node.matches("li") ? readListItem(node) : isBlock && takeWordLabel(node, lookOf);
-      item = own || item;
-      headings += Number(isHeading);
+      const ownItem = node.matches("li") ? readListItem(node) : isBlock && takeWordLabel(node, styleOf);
+      item = ownItem || item;
+      headingDepth += Number(isHeading);
       for (const child of [...node.childNodes]) visit(child, format);
       if (isBlock) endLine();
-      headings -= Number(isHeading);
-      if (own) item = null;
+      headingDepth -= Number(isHeading);
+      if (ownItem) item = null;
     }
 
     for (const child of [...root.childNodes]) visit(child, rootFormat);

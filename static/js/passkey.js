@@ -5,11 +5,11 @@
  */
 
 /** @param {string} text base64url */
-const bytes = (text) =>
-  Uint8Array.from(atob(text.replace(/-/g, "+").replace(/_/g, "/")), (sign) => sign.charCodeAt(0));
+const decodeBase64Url = (text) =>
+  Uint8Array.from(atob(text.replace(/-/g, "+").replace(/_/g, "/")), (character) => character.charCodeAt(0));
 
 /** @param {ArrayBuffer | null | undefined} buffer */
-const text = (buffer) =>
+const encodeBase64Url = (buffer) =>
   buffer
     ? btoa(String.fromCharCode(...new Uint8Array(buffer)))
         .replace(/\+/g, "-")
@@ -17,32 +17,32 @@ const text = (buffer) =>
         .replace(/=+$/, "")
     : undefined;
 
-/** @param {{id: string}[] | undefined} list */
-const known = (list) => (list ?? []).map((one) => ({ ...one, id: bytes(one.id) }));
+/** @param {{id: string}[] | undefined} credentials */
+const decodeCredentials = (credentials) => (credentials ?? []).map((credential) => ({ ...credential, id: decodeBase64Url(credential.id) }));
 
 /** @param {any} options as the server wrote them */
-function asked(options) {
+function decodeOptions(options) {
   return {
     ...options,
-    challenge: bytes(options.challenge),
-    ...(options.user ? { user: { ...options.user, id: bytes(options.user.id) } } : {}),
-    ...(options.allowCredentials ? { allowCredentials: known(options.allowCredentials) } : {}),
-    ...(options.excludeCredentials ? { excludeCredentials: known(options.excludeCredentials) } : {}),
+    challenge: decodeBase64Url(options.challenge),
+    ...(options.user ? { user: { ...options.user, id: decodeBase64Url(options.user.id) } } : {}),
+    ...(options.allowCredentials ? { allowCredentials: decodeCredentials(options.allowCredentials) } : {}),
+    ...(options.excludeCredentials ? { excludeCredentials: decodeCredentials(options.excludeCredentials) } : {}),
   };
 }
 
-/** @param {any} made */
-function answer(made) {
-  const { response } = made;
+/** @param {any} credential */
+function serializeCredential(credential) {
+  const { response } = credential;
   return JSON.stringify({
-    id: made.id,
-    rawId: text(made.rawId),
-    type: made.type,
+    id: credential.id,
+    rawId: encodeBase64Url(credential.rawId),
+    type: credential.type,
     response: {
-      clientDataJSON: text(response.clientDataJSON),
-      attestationObject: text(response.attestationObject),
-      authenticatorData: text(response.authenticatorData),
-      signature: text(response.signature),
+      clientDataJSON: encodeBase64Url(response.clientDataJSON),
+      attestationObject: encodeBase64Url(response.attestationObject),
+      authenticatorData: encodeBase64Url(response.authenticatorData),
+      signature: encodeBase64Url(response.signature),
     },
   });
 }
@@ -54,34 +54,34 @@ function answer(made) {
  */
 export function start(group) {
   const button = group.querySelector("button");
-  const said = group.querySelector("[role=status]");
+  const status = group.querySelector("[role=status]");
   const form = group.closest("form");
   if (!window.PublicKeyCredential || !form) {
     group.hidden = true;
     return;
   }
   const field = form.elements.namedItem(group.dataset.field ?? "assertion");
-  const ask = async () => {
+  const requestCredential = async () => {
     const body = new FormData();
     body.set("csrf_token", form.elements.namedItem("csrf_token").value);
     body.set("purpose", group.dataset.purpose ?? "");
     body.set("bound_to", group.dataset.bound ?? "");
     const headers = { Accept: "application/json" };
-    const reply = await fetch(group.dataset.ask, { method: "POST", body, headers });
-    if (!reply.ok) throw new Error(String(reply.status));
-    const publicKey = asked(await reply.json());
+    const optionsResponse = await fetch(group.dataset.ask, { method: "POST", body, headers });
+    if (!optionsResponse.ok) throw new Error(String(optionsResponse.status));
+    const publicKey = decodeOptions(await optionsResponse.json());
     return "create" in group.dataset
       ? navigator.credentials.create({ publicKey })
       : navigator.credentials.get({ publicKey });
   };
   button.addEventListener("click", async () => {
-    said.textContent = "Svara på frågan som webbläsaren ställer.";
+    status.textContent = "Svara på frågan som webbläsaren ställer.";
     button.disabled = true;
     try {
-      field.value = answer(await ask());
+      field.value = serializeCredential(await requestCredential());
       form.requestSubmit();
     } catch {
-      said.textContent = group.dataset.failed ?? "";
+      status.textContent = group.dataset.failed ?? "";
       button.disabled = false;
     }
   });

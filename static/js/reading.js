@@ -3,17 +3,17 @@
  * one's own notes.
  * @module reading
  */
-import { savePlace } from "./bookmark.js";
+import { saveBookmark } from "./bookmark.js";
 
 const COOKIE = "klubba-text";
-const YEAR = 365 * 24 * 3600;
+const YEAR_SECONDS = 365 * 24 * 3600;
 
 /**
  * Shows a text size and marks its button.
  * @param {HTMLElement} reading
  * @param {string} size
  */
-function show(reading, size) {
+function applyTextSize(reading, size) {
   const buttons = reading.querySelectorAll("[data-sizes] button");
   if (![...buttons].some((button) => button.value === size)) return;
   for (const button of buttons) {
@@ -23,16 +23,16 @@ function show(reading, size) {
 }
 
 /** @param {HTMLElement} reading */
-function sizes(reading) {
+function startTextSizes(reading) {
   // A page that was kept on the device may be older than the choice.
-  const kept = document.cookie.split("; ").find((part) => part.startsWith(`${COOKIE}=`));
-  if (kept) show(reading, kept.slice(COOKIE.length + 1));
+  const cookie = document.cookie.split("; ").find((part) => part.startsWith(`${COOKIE}=`));
+  if (cookie) applyTextSize(reading, cookie.slice(COOKIE.length + 1));
   reading.querySelector("[data-sizes]")?.addEventListener("submit", (event) => {
     const size = /** @type {SubmitEvent} */ (event).submitter?.getAttribute("value") ?? "";
     event.preventDefault();
     const secure = location.protocol === "https:" ? "; secure" : "";
-    document.cookie = `${COOKIE}=${size}; path=/; max-age=${YEAR}; samesite=lax${secure}`;
-    show(reading, size);
+    document.cookie = `${COOKIE}=${size}; path=/; max-age=${YEAR_SECONDS}; samesite=lax${secure}`;
+    applyTextSize(reading, size);
   });
 }
 
@@ -40,16 +40,16 @@ function sizes(reading) {
  * Marks the item that is being read, in the list too, and keeps the place.
  * @param {HTMLElement} reading
  */
-function follow(reading) {
+function trackCurrentItem(reading) {
   const list = document.querySelector("[data-contents]");
   if (!list) return;
   const links = new Map([...list.querySelectorAll("a")].map((link) => [link.hash.slice(1), link]));
   list.addEventListener("click", (event) => {
     if (event.target instanceof Element && event.target.closest("a") && list.matches(":popover-open")) list.hidePopover();
   });
-  const mark = (/** @type {string} */ id) => {
-    for (const [at, link] of links) {
-      if (at === id) link.setAttribute("aria-current", "location");
+  const markLink = (/** @type {string} */ id) => {
+    for (const [linkId, link] of links) {
+      if (linkId === id) link.setAttribute("aria-current", "location");
       else link.removeAttribute("aria-current");
     }
     const column = list.closest(".editor-list");
@@ -61,25 +61,25 @@ function follow(reading) {
   if (items.length === 0) return;
   const top = (/** @type {Element} */ item) => item.getBoundingClientRect().top;
   let current;
-  const look = () => {
+  const updateCurrentItem = () => {
     const atEnd = scrollY > 0 && scrollY + innerHeight >= document.documentElement.scrollHeight - 1;
     const above = items.filter((item) => top(item) < (atEnd ? innerHeight : innerHeight / 3));
     // The item that one went to holds while its heading is seen, however short it is.
-    const item = above.find((one) => one.matches(":target") && top(one) >= 0) ?? above.at(-1) ?? items[0];
+    const item = above.find((candidate) => candidate.matches(":target") && top(candidate) >= 0) ?? above.at(-1) ?? items[0];
     if (item === current) return;
     current?.removeAttribute("data-current");
     current = item;
     item.setAttribute("data-current", "");
-    mark(item.id);
-    if (item !== items[0]) savePlace(item.id);
+    markLink(item.id);
+    if (item !== items[0]) saveBookmark(item.id);
   };
-  addEventListener("scroll", look, { passive: true });
-  addEventListener("hashchange", look);
-  look();
+  addEventListener("scroll", updateCurrentItem, { passive: true });
+  addEventListener("hashchange", updateCurrentItem);
+  updateCurrentItem();
 }
 
 /** @param {HTMLElement} reading */
-function paper(reading) {
+function startPrinting(reading) {
   reading.querySelector("[data-print]")?.addEventListener("click", () => print());
   for (const copy of reading.querySelectorAll("[data-paper-of]")) {
     const field = document.getElementById(copy.dataset.paperOf);
@@ -89,7 +89,7 @@ function paper(reading) {
 
 /** @param {HTMLElement} reading */
 export function start(reading) {
-  sizes(reading);
-  follow(reading);
-  paper(reading);
+  startTextSizes(reading);
+  trackCurrentItem(reading);
+  startPrinting(reading);
 }

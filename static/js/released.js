@@ -4,27 +4,27 @@
  * @module released
  */
 
-const LONGEST = 2000; // a release outside the window is never told
+const MAX_HOLD_MS = 2000; // a release outside the window is never told
 
 let release = () => {};
 /** @type {Promise<void>} */
-let held = Promise.resolve();
+let mouseReleased = Promise.resolve();
 
 addEventListener("mousedown", (event) => {
   release();
   if (!(/** @type {Element} */ (event.target).closest("button, a, summary"))) return;
-  held = new Promise((done) => { release = done; });
-  setTimeout(release, LONGEST);
+  mouseReleased = new Promise((resolve) => { release = resolve; });
+  setTimeout(release, MAX_HOLD_MS);
 }, true);
-for (const end of ["mouseup", "dragend"]) addEventListener(end, () => release());
+for (const eventName of ["mouseup", "dragend"]) addEventListener(eventName, () => release());
 
 /**
  * @template T
- * @param {T | Promise<T>} [what]
+ * @param {T | Promise<T>} [promise]
  * @returns {Promise<T>} the same, when no button is held
  */
-export async function released(what) {
-  const found = await what;
-  await held;
-  return found;
+export async function afterMouseRelease(promise) {
+  const value = await promise;
+  await mouseReleased;
+  return value;
 }

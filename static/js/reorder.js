@@ -12,33 +12,33 @@ export function start(form) {
   /** @type {HTMLElement | null} */
   let dragged = null;
 
-  const rows = () => /** @type {HTMLElement[]} */ ([...list.children]);
+  const listRows = () => /** @type {HTMLElement[]} */ ([...list.children]);
   const nameOf = (/** @type {HTMLElement} */ row) =>
     (row.querySelector(".reorder-main a, .reorder-main span") ?? row.querySelector(".reorder-main")).textContent.trim();
 
-  const settle = () => rows().forEach((row, index, all) => {
+  const updateButtons = () => listRows().forEach((row, index, allRows) => {
     row.querySelector("[data-act=up]").disabled = index === 0;
-    row.querySelector("[data-act=down]").disabled = index === all.length - 1;
+    row.querySelector("[data-act=down]").disabled = index === allRows.length - 1;
   });
 
-  const show = (/** @type {Record<string, {number: string, note: string}>} */ facts) => rows().forEach((row) => {
-    const { number, note } = facts[row.dataset.id] ?? {};
-    const shown = row.querySelector(".link-list-note");
+  const updateRows = (/** @type {Record<string, {number: string, note: string}>} */ labelsById) => listRows().forEach((row) => {
+    const { number, note } = labelsById[row.dataset.id] ?? {};
+    const noteElement = row.querySelector(".link-list-note");
     if (number !== undefined) row.querySelector(".reorder-number").textContent = number;
-    if (note !== undefined && shown) shown.textContent = note;
+    if (note !== undefined && noteElement) noteElement.textContent = note;
   });
 
-  const send = async (/** @type {HTMLElement} */ moved) => {
-    settle();
-    announcer.textContent = `${nameOf(moved)} är nu nummer ${rows().indexOf(moved) + 1} av ${rows().length}.`;
+  const saveOrder = async (/** @type {HTMLElement} */ moved) => {
+    updateButtons();
+    announcer.textContent = `${nameOf(moved)} är nu nummer ${listRows().indexOf(moved) + 1} av ${listRows().length}.`;
     const body = new FormData(form);
-    body.set("order", rows().map((row) => row.dataset.id).join(","));
+    body.set("order", listRows().map((row) => row.dataset.id).join(","));
     body.set("moved", moved.dataset.id);
     try {
       const headers = { Accept: "application/json" };
-      const answer = await fetch(form.action, { method: "POST", body, headers });
-      if (answer.status === 200) show((await answer.json()).rows);
-      else if (answer.status !== 204) location.reload();
+      const response = await fetch(form.action, { method: "POST", body, headers });
+      if (response.status === 200) updateRows((await response.json()).rows);
+      else if (response.status !== 204) location.reload();
     } catch {
       announcer.textContent = "Ordningen kunde inte sparas. Försök igen när nätet är tillbaka.";
     }
@@ -51,24 +51,24 @@ export function start(form) {
     const row = /** @type {HTMLElement} */ (button.closest("[data-id]"));
     if (button.dataset.act === "up") row.previousElementSibling?.before(row);
     else row.nextElementSibling?.after(row);
-    send(row);
+    saveOrder(row);
     (button.disabled ? row.querySelector("button[data-act]:not(:disabled)") : button)?.focus();
   });
 
-  const unmark = () => rows().forEach((row) => row.classList.remove("drop-before", "drop-after", "dragged"));
+  const clearDropMarks = () => listRows().forEach((row) => row.classList.remove("drop-before", "drop-after", "dragged"));
   const isBelow = (/** @type {DragEvent} */ event, /** @type {HTMLElement} */ row) => {
     const box = row.getBoundingClientRect();
     return event.clientY > box.top + box.height / 2;
   };
 
-  for (const row of rows()) {
+  for (const row of listRows()) {
     row.draggable = true;
     row.addEventListener("dragstart", (event) => {
       dragged = row;
       event.dataTransfer.effectAllowed = "move";
       row.classList.add("dragged");
     });
-    row.addEventListener("dragend", unmark);
+    row.addEventListener("dragend", clearDropMarks);
     row.addEventListener("dragover", (event) => {
       if (!dragged || dragged === row) return;
       event.preventDefault();
@@ -81,8 +81,8 @@ export function start(form) {
       if (!dragged || dragged === row) return;
       if (isBelow(event, row)) row.after(dragged);
       else row.before(dragged);
-      unmark();
-      send(dragged);
+      clearDropMarks();
+      saveOrder(dragged);
       dragged = null;
     });
   }

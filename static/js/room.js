@@ -6,12 +6,12 @@
  */
 import { enliven } from "./alive.js";
 import { flush } from "./autosave.js";
-import { hasCopy } from "./kept.js";
-import { formOf, made, read, renewed } from "./sheets.js";
-import { restart, tick } from "./timer.js";
+import { hasDraft } from "./kept.js";
+import { formOf, markAsRead, parseSheet, refreshSheet } from "./sheets.js";
+import { restartTimer, updateTimer } from "./timer.js";
 
-const AGAIN = 5000;
-const PATIENCE = 15_000;
+const RETRY_MS = 5000;
+const TIMEOUT_MS = 15_000;
 const FIELDS = "input, select, textarea, running-text";
 const KEYS = { ArrowLeft: "previous", PageUp: "previous", ArrowRight: "next", PageDown: "next" };
 
@@ -19,14 +19,14 @@ const KEYS = { ArrowLeft: "previous", PageUp: "previous", ArrowRight: "next", Pa
 export function start(room) {
   /** @type {Map<string, HTMLElement>} */
   const sheets = new Map();
-  const alive = new WeakSet();
+  const startedSheets = new WeakSet();
   const list = room.querySelector("[data-room-list]");
-  const shown = () => /** @type {HTMLElement} */ (room.querySelector("[data-room-sheet]"));
-  let untold = ""; // the § that the server has not been told of
-  let telling = false;
+  const currentSheet = () => /** @type {HTMLElement} */ (room.querySelector("[data-room-sheet]"));
+  let unreportedId = ""; // the § that the server has not been told of
+  let isReporting = false;
 
   /** Says in the list which §§ the server lacks text of. */
-  function mark() {
+  function markUnsaved() {
     for (const [id, sheet] of sheets) {
       const note = list.querySelector(`[data-room-unsent="${id}"]`);
       if (note) note.hidden = !formOf(sheet).hasAttribute("data-unsaved");
@@ -34,74 +34,74 @@ export function start(room) {
   }
 
   /** @param {HTMLElement} sheet */
-  function bringAlive(sheet) {
-    if (alive.has(sheet)) return;
-    alive.add(sheet);
-    sheet.addEventListener("said", mark);
+  function startSheet(sheet) {
+    if (startedSheets.has(sheet)) return;
+    startedSheets.add(sheet);
+    sheet.addEventListener("said", markUnsaved);
     enliven(sheet);
   }
 
   /** Takes what the server gave. */
-  function receive({ sheets: found = {}, rows = "" }) {
-    for (const [id, html] of Object.entries(found)) {
+  function applyUpdate({ sheets: htmlById = {}, rows = "" }) {
+    for (const [id, html] of Object.entries(htmlById)) {
       const old = sheets.get(id);
-      const sheet = old ? renewed(old, made(html)) : made(html);
+      const sheet = old ? refreshSheet(old, parseSheet(html)) : parseSheet(html);
       sheets.set(id, sheet);
-      if (sheet.isConnected || hasCopy(formOf(sheet))) bringAlive(sheet); // sends what was left here
+      if (sheet.isConnected || hasDraft(formOf(sheet))) startSheet(sheet); // sends what was left here
     }
     if (rows) list.innerHTML = rows;
-    mark();
+    markUnsaved();
   }
 
   /** @param {string} id */
-  function show(id) {
+  function showSheet(id) {
     const sheet = sheets.get(id);
-    shown().replaceWith(sheet);
-    bringAlive(sheet);
-    restart(sheet);
+    currentSheet().replaceWith(sheet);
+    startSheet(sheet);
+    restartTimer(sheet);
     for (const button of list.querySelectorAll("[data-room-go]")) {
       if (button.dataset.roomGo === id) button.setAttribute("aria-current", "true");
       else button.removeAttribute("aria-current");
     }
     list.closest("details").open = false;
-    tick(sheet);
+    updateTimer(sheet);
     scrollTo(0, 0);
     sheet.querySelector("h2").focus();
   }
 
   /** Tells the server where the room is, until it has heard. */
-  async function tell() {
-    if (!untold || telling) return;
-    const id = untold;
-    telling = true;
+  async function reportPosition() {
+    if (!unreportedId || isReporting) return;
+    const id = unreportedId;
+    isReporting = true;
     try {
       const body = new FormData();
       body.set("csrf_token", room.querySelector("[name=csrf_token]").value);
       body.set("paragraph", id);
       const headers = { Accept: "application/json" };
-      const answer = await fetch(room.dataset.go, { method: "POST", body, headers, signal: AbortSignal.timeout(PATIENCE) });
-      if (!answer.ok) throw new Error(String(answer.status));
-      const found = await answer.json();
-      if (untold === id) {
-        untold = "";
-        receive(found);
+      const response = await fetch(room.dataset.go, { method: "POST", body, headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
+      if (!response.ok) throw new Error(String(response.status));
+      const update = await response.json();
+      if (unreportedId === id) {
+        unreportedId = "";
+        applyUpdate(update);
       }
     } catch {
-      setTimeout(tell, AGAIN);
+      setTimeout(reportPosition, RETRY_MS);
     } finally {
-      telling = false;
-      if (untold && untold !== id) tell();
+      isReporting = false;
+      if (unreportedId && unreportedId !== id) reportPosition();
     }
   }
 
   async function fetchAll() {
     try {
-      const answer = await fetch(room.dataset.sheets, { headers: { Accept: "application/json" } });
-      const { sheets: found } = await answer.json();
-      delete found[shown().dataset.roomSheet];
-      receive({ sheets: found });
+      const response = await fetch(room.dataset.sheets, { headers: { Accept: "application/json" } });
+      const { sheets: htmlById } = await response.json();
+      delete htmlById[currentSheet().dataset.roomSheet];
+      applyUpdate({ sheets: htmlById });
     } catch {
-      setTimeout(fetchAll, AGAIN);
+      setTimeout(fetchAll, RETRY_MS);
     }
   }
 
@@ -110,28 +110,28 @@ export function start(room) {
     const id = button?.dataset.roomGo;
     if (!id || !sheets.has(id)) return; // not fetched yet: the button sends the form
     event.preventDefault();
-    const onwards = button.value === "next";
-    if (onwards) read(shown());
-    const saved = flush(formOf(shown()), onwards ? "save" : "");
-    show(id);
-    untold = id;
-    saved.then(tell);
+    const isNext = button.value === "next";
+    if (isNext) markAsRead(currentSheet());
+    const saved = flush(formOf(currentSheet()), isNext ? "save" : "");
+    showSheet(id);
+    unreportedId = id;
+    saved.then(reportPosition);
   });
   document.addEventListener("keydown", (event) => {
     const target = /** @type {HTMLElement} */ (event.target);
-    const way = KEYS[event.key];
-    if (!way || event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey || event.shiftKey) return;
+    const direction = KEYS[event.key];
+    if (!direction || event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey || event.shiftKey) return;
     if (target.closest(FIELDS)) return;
-    const button = shown().querySelector(`[data-editor-${way}]`);
+    const button = currentSheet().querySelector(`[data-editor-${direction}]`);
     if (!button) return;
     event.preventDefault();
     button.click();
   });
-  addEventListener("online", tell);
-  setInterval(() => tick(shown()), 1000);
+  addEventListener("online", reportPosition);
+  setInterval(() => updateTimer(currentSheet()), 1000);
 
-  sheets.set(shown().dataset.roomSheet, shown());
-  alive.add(shown());
-  shown().addEventListener("said", mark);
+  sheets.set(currentSheet().dataset.roomSheet, currentSheet());
+  startedSheets.add(currentSheet());
+  currentSheet().addEventListener("said", markUnsaved);
   fetchAll();
 }

@@ -16,8 +16,8 @@
  */
 import { enliven } from "./alive.js";
 import { flush } from "./autosave.js";
-import { released } from "./released.js";
-import { say } from "./saying.js";
+import { afterMouseRelease } from "./released.js";
+import { setSaveStatus } from "./saying.js";
 import { catchTyping, isTextField } from "./type-ahead.js";
 
 const NO_CONTACT = "Ingen kontakt med Klubba, så det sista du gjorde gick inte igenom. Försök igen.";
@@ -25,22 +25,22 @@ const OPEN_ROW = "oppen"; // where a link without an anchor leads
 const FOCUSABLE = "a[href], button:not([role=toolbar] *), select, textarea:not([hidden]), [contenteditable], summary, input:not([type=hidden])";
 
 /** @param {Element} element */
-const isBeingWritten = (element) => element.contains(document.activeElement)
+const isBeingEdited = (element) => element.contains(document.activeElement)
   && document.activeElement.closest("form[data-unsaved]") !== null;
 
 /**
  * Makes a region's children those of the server's, without moving the ones that stay.
  * @param {Element} region
  * @param {Element} fresh
- * @param {(element: Element) => boolean} stays
+ * @param {(element: Element) => boolean} shouldStay
  * @returns {Element[]} the elements that are new on the page
  */
-function merge(region, fresh, stays) {
+function merge(region, fresh, shouldStay) {
   const added = [];
   const children = [...fresh.children].map((child) => {
     const old = [...region.children].find(({ id }) => id && id === child.id);
-    if (old?.matches("[data-region]")) added.push(...merge(old, child, stays));
-    else if (!old || !stays(old)) return added[added.push(document.importNode(child, true)) - 1];
+    if (old?.matches("[data-region]")) added.push(...merge(old, child, shouldStay));
+    else if (!old || !shouldStay(old)) return added[added.push(document.importNode(child, true)) - 1];
     else for (const part of child.querySelectorAll("[data-renewed]")) old.querySelector(`#${part.id}`)?.replaceWith(document.importNode(part, true));
     return old;
   });
@@ -61,10 +61,10 @@ function moveFocus(page, rowId, formerIds) {
   if (errors) return errors.focus();
   const row = rowId === OPEN_ROW ? page.querySelector(".entry-open") : document.getElementById(rowId);
   if (!row && page.contains(document.activeElement)) return undefined;
-  const place = row ?? formerIds.map((id) => document.getElementById(id)).find(Boolean);
-  const target = place?.matches(FOCUSABLE) ? place : place?.querySelector("[data-focus]") ?? place?.querySelector(FOCUSABLE) ?? place;
-  for (let fold = target?.closest("details"); fold; fold = fold.parentElement.closest("details")) {
-    if (target.parentElement !== fold) fold.open = true;
+  const container = row ?? formerIds.map((id) => document.getElementById(id)).find(Boolean);
+  const target = container?.matches(FOCUSABLE) ? container : container?.querySelector("[data-focus]") ?? container?.querySelector(FOCUSABLE) ?? container;
+  for (let details = target?.closest("details"); details; details = details.parentElement.closest("details")) {
+    if (target.parentElement !== details) details.open = true;
   }
   if (row) row.scrollIntoView({ block: row.offsetHeight > innerHeight * 0.8 ? "start" : "nearest" });
   return target?.focus({ preventScroll: Boolean(row) });
@@ -77,8 +77,8 @@ function moveFocus(page, rowId, formerIds) {
  */
 function findWritingField(page, isNeeded) {
   const field = page.querySelector(".entry-open running-text")?.querySelector("[contenteditable=true], textarea:not([hidden])");
-  const fold = field?.closest("details:not([open])");
-  if (fold && isNeeded) fold.open = true;
+  const details = field?.closest("details:not([open])");
+  if (details && isNeeded) details.open = true;
   return field?.checkVisibility() ? field : null;
 }
 
@@ -94,7 +94,7 @@ const idsAround = (element) => (element ? [element.id, ...idsAround(element.pare
 /** @param {HTMLElement} page */
 export function start(page) {
   let queue = Promise.resolve();
-  let waiting = 0;
+  let pendingCount = 0;
   /** @type {ReturnType<typeof catchTypingAt>} caught while autosave holds back a form that was sent */
   let earlyTyping = null;
 
@@ -105,9 +105,9 @@ export function start(page) {
    */
   async function swap(fresh, source, rowId) {
     const formerIds = idsAround(document.activeElement);
-    const unfolded = [...page.querySelectorAll("details[id][open]")].map(({ id }) => id);
-    const added = merge(page, fresh, (old) => old.matches("[data-keep]") || (!old.contains(source) && isBeingWritten(old)));
-    for (const id of unfolded) document.getElementById(id)?.setAttribute("open", "");
+    const openDetailsIds = [...page.querySelectorAll("details[id][open]")].map(({ id }) => id);
+    const added = merge(page, fresh, (old) => old.matches("[data-keep]") || (!old.contains(source) && isBeingEdited(old)));
+    for (const id of openDetailsIds) document.getElementById(id)?.setAttribute("open", "");
     await Promise.all(added.map(enliven));
     for (const element of added) element.dispatchEvent(new CustomEvent("klubba:swapped", { bubbles: true }));
     moveFocus(page, rowId, formerIds);
@@ -122,20 +122,20 @@ export function start(page) {
   async function load(source, url, body, rowId) {
     await Promise.all([...page.querySelectorAll("form[data-autosave]")].map((form) => flush(form)));
     const response = await fetch(url, body ? { method: "POST", body } : {});
-    const hasAddress = !body || response.redirected;
-    const html = await released(response.text());
+    const hasOwnUrl = !body || response.redirected;
+    const html = await afterMouseRelease(response.text());
     const main = new DOMParser().parseFromString(html, "text/html").querySelector("main");
     const fresh = main?.querySelector(`[data-rows-page="${page.dataset.rowsPage}"]`);
-    if (!fresh && (hasAddress || !main)) {
+    if (!fresh && (hasOwnUrl || !main)) {
       // Messages are shown once, so the page that came with them is shown and not fetched again.
       if (!body || !main?.querySelector(".notice")) return location.assign(response.url);
       history.pushState(null, "", response.url);
       addEventListener("popstate", () => location.reload());
     }
     if (!fresh) return showOtherPage(main);
-    const isOutdated = waiting > 1 && response.redirected && !fresh.querySelector(".rows-messages .notice");
+    const isOutdated = pendingCount > 1 && response.redirected && !fresh.querySelector(".rows-messages .notice");
     if (isOutdated) return undefined; // it would take back a tick that is still on its way
-    if (hasAddress) history.replaceState(null, "", response.url + (rowId && rowId !== OPEN_ROW ? `#${rowId}` : ""));
+    if (hasOwnUrl) history.replaceState(null, "", response.url + (rowId && rowId !== OPEN_ROW ? `#${rowId}` : ""));
     return swap(fresh, source, rowId);
   }
 
@@ -144,22 +144,22 @@ export function start(page) {
     const origin = document.activeElement;
     const typing = earlyTyping ?? catchTypingAt(source);
     earlyTyping = null;
-    waiting += 1;
+    pendingCount += 1;
     page.setAttribute("aria-busy", "true");
     queue = queue.then(() => load(source, url, body, rowId)).then(() => {
-      if ("unsaved" in page.dataset) say(page, "", "saved");
+      if ("unsaved" in page.dataset) setSaveStatus(page, "", "saved");
       if (!typing) return;
       const hasErrors = document.querySelector("[data-error-summary]") && !typing.hasText();
-      const same = rowId ? null : document.getElementById(origin.id);
-      typing.release(hasErrors ? null : same ?? findWritingField(page, typing.hasText()));
+      const sameField = rowId ? null : document.getElementById(origin.id);
+      typing.release(hasErrors ? null : sameField ?? findWritingField(page, typing.hasText()));
     }, () => {
-      say(page, NO_CONTACT, "offline");
+      setSaveStatus(page, NO_CONTACT, "offline");
       if (source.closest("[data-keep]")) refill(source, body);
       else if (body?.has("changed")) source.reset();
       typing?.release(origin);
     }).finally(() => {
-      waiting -= 1;
-      if (!waiting) page.removeAttribute("aria-busy");
+      pendingCount -= 1;
+      if (!pendingCount) page.removeAttribute("aria-busy");
     });
     return queue;
   }
@@ -192,13 +192,13 @@ export function start(page) {
       .finally(() => form.removeAttribute("data-sending"));
     if (isKept) form.reset();
   });
-  addEventListener("online", () => "unsaved" in page.dataset && say(page, "", "saved"));
+  addEventListener("online", () => "unsaved" in page.dataset && setSaveStatus(page, "", "saved"));
   // Another page must not be asked for before the server has what was just written.
   document.addEventListener("click", async (event) => {
     const link = event.target.closest("a[href]:not([href^='#'], [target])");
     const isPlain = !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey || event.defaultPrevented);
     const unsaved = [...page.querySelectorAll("form[data-autosave][data-unsaved]")];
-    if (!link || !isPlain || !page.isConnected || !(waiting || unsaved.length)) return;
+    if (!link || !isPlain || !page.isConnected || !(pendingCount || unsaved.length)) return;
     event.preventDefault();
     await Promise.all([queue, ...unsaved.map((form) => flush(form))]);
     if (page.isConnected) location.assign(link.href);

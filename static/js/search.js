@@ -4,10 +4,10 @@
  */
 
 /** @param {HTMLFormElement} form */
-function open(form) {
-  const own = /** @type {HTMLInputElement | null} */ (document.querySelector(".search-form input"));
-  const field = own ?? form.querySelector("input");
-  if (!own && getComputedStyle(form).display === "none") form.showPopover();
+function focusSearch(form) {
+  const pageField = /** @type {HTMLInputElement | null} */ (document.querySelector(".search-form input"));
+  const field = pageField ?? form.querySelector("input");
+  if (!pageField && getComputedStyle(form).display === "none") form.showPopover();
   field?.focus();
   field?.select();
 }
@@ -21,9 +21,9 @@ export function start(form) {
     if (/** @type {ToggleEvent} */ (event).newState === "open") form.querySelector("input")?.focus();
   });
   document.addEventListener("keydown", (event) => {
-    const writing = event.target instanceof Element && event.target.closest("input, textarea, select, [contenteditable]");
-    if (event.key !== "/" || writing || event.ctrlKey || event.altKey || event.metaKey || event.isComposing) return;
+    const isTyping = event.target instanceof Element && event.target.closest("input, textarea, select, [contenteditable]");
+    if (event.key !== "/" || isTyping || event.ctrlKey || event.altKey || event.metaKey || event.isComposing) return;
     event.preventDefault();
-    open(form);
+    focusSearch(form);
   });
 }

@@ -8,10 +8,10 @@
  * What is written in a §; one that is frozen by itself only has a form to go on with.
  * @param {HTMLElement} sheet
  */
-export const formOf = (sheet) => writing(sheet) ?? sheet.querySelector("form");
+export const formOf = (sheet) => autosaveFormOf(sheet) ?? sheet.querySelector("form");
 
 /** @param {HTMLElement} sheet */
-const writing = (sheet) => sheet.querySelector("form[data-autosave]");
+const autosaveFormOf = (sheet) => sheet.querySelector("form[data-autosave]");
 
 /** @param {HTMLElement} sheet */
 const versionOf = (sheet) => parseInt(formOf(sheet).elements.version.value, 10);
@@ -20,7 +20,7 @@ const versionOf = (sheet) => parseInt(formOf(sheet).elements.version.value, 10);
  * @param {string} html
  * @returns {HTMLElement}
  */
-export function made(html) {
+export function parseSheet(html) {
   const template = document.createElement("template");
   template.innerHTML = html;
   return document.importNode(template.content, true).querySelector("[data-room-sheet]");
@@ -33,15 +33,15 @@ export function made(html) {
  * @param {HTMLElement} fresh
  * @returns {HTMLElement} the one that holds now
  */
-export function renewed(old, fresh) {
-  const frozen = !writing(fresh) !== !writing(old);
-  if ((frozen || versionOf(fresh) > versionOf(old)) && !formOf(old).hasAttribute("data-unsaved")) {
+export function refreshSheet(old, fresh) {
+  const hasFrozenChanged = !autosaveFormOf(fresh) !== !autosaveFormOf(old);
+  if ((hasFrozenChanged || versionOf(fresh) > versionOf(old)) && !formOf(old).hasAttribute("data-unsaved")) {
     old.replaceWith(fresh);
     return fresh;
   }
   for (const part of old.querySelectorAll("[data-room-beside]")) {
-    const other = fresh.querySelector(`[data-room-beside="${part.dataset.roomBeside}"]`);
-    if (other && !part.contains(document.activeElement)) part.replaceWith(other);
+    const freshPart = fresh.querySelector(`[data-room-beside="${part.dataset.roomBeside}"]`);
+    if (freshPart && !part.contains(document.activeElement)) part.replaceWith(freshPart);
   }
   return old;
 }
@@ -50,7 +50,7 @@ export function renewed(old, fresh) {
  * Somebody has read the decision and goes on: it is no longer only the proposal's.
  * @param {HTMLElement} sheet
  */
-export function read(sheet) {
+export function markAsRead(sheet) {
   sheet.querySelectorAll(".clause-untouched").forEach((row) => row.classList.remove("clause-untouched"));
   sheet.querySelectorAll("[data-untouched]").forEach((note) => note.remove());
 }

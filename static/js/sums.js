@@ -3,25 +3,25 @@
  * `data-signs` says with which sign a line counts in that sum.
  * @module sums
  */
-import { kronor, ore } from "./budget.js";
+import { formatKronor, parseOre } from "./budget.js";
 
-/** @param {HTMLElement} place */
-export function start(place) {
-  const all = (/** @type {string} */ name) => /** @type {HTMLElement[]} */ ([...place.querySelectorAll(name)]);
-  const count = () => {
-    const rows = all("[data-line]").map((row) => ({
+/** @param {HTMLElement} container */
+export function start(container) {
+  const findAll = (/** @type {string} */ selector) => /** @type {HTMLElement[]} */ ([...container.querySelectorAll(selector)]);
+  const updateSums = () => {
+    const rows = findAll("[data-line]").map((row) => ({
       line: row.dataset.line || row.querySelector("select").value.split(":")[0],
-      years: [...row.querySelectorAll("input.input-num")].map((one) => ore(/** @type {HTMLInputElement} */ (one).value) ?? NaN),
+      years: [...row.querySelectorAll("input.input-num")].map((input) => parseOre(/** @type {HTMLInputElement} */ (input).value) ?? NaN),
     }));
-    for (const sum of all("[data-signs]")) {
-      const signs = JSON.parse(sum.dataset.signs);
-      const own = rows.filter((row) => row.line in signs);
-      sum.querySelectorAll("td").forEach((cell, at) => {
-        const total = own.reduce((before, row) => before + signs[row.line] * row.years[at], 0);
-        cell.textContent = Number.isNaN(total) ? "?" : (total < 0 ? "−" : "") + kronor(Math.abs(total)).replace(/\skr$/, "");
+    for (const sumRow of findAll("[data-signs]")) {
+      const signs = JSON.parse(sumRow.dataset.signs);
+      const includedRows = rows.filter((row) => row.line in signs);
+      sumRow.querySelectorAll("td").forEach((cell, yearIndex) => {
+        const total = includedRows.reduce((subtotal, row) => subtotal + signs[row.line] * row.years[yearIndex], 0);
+        cell.textContent = Number.isNaN(total) ? "?" : (total < 0 ? "−" : "") + formatKronor(Math.abs(total)).replace(/\skr$/, "");
       });
     }
   };
-  place.addEventListener("input", count);
-  count();
+  container.addEventListener("input", updateSums);
+  updateSums();
 }

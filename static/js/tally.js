@@ -4,17 +4,17 @@
  * @module tally
  */
 
-/** @param {HTMLElement} part */
-export function start(part) {
-  part.addEventListener("paste", (event) => {
+/** @param {HTMLElement} container */
+export function start(container) {
+  container.addEventListener("paste", (event) => {
     const field = /** @type {HTMLElement} */ (event.target);
     const text = (event.clipboardData?.getData("text/plain") ?? "").replace(/[\r\n]+$/, "");
     if (!field.matches("input") || !/[\t\n]/.test(text)) return;
     event.preventDefault();
     // Numbers alone belong to the question that they are pasted at, and those after it.
-    const first = Number(field.closest("[data-number]")?.getAttribute("data-number") ?? 1);
-    const lines = text.split(/\r?\n/).map((line, down) => `Fråga ${first + down}\t${line}`);
-    part.querySelector("textarea").value = /\p{L}/u.test(text) ? text : lines.join("\n");
-    part.querySelector("button").click();
+    const firstQuestion = Number(field.closest("[data-number]")?.getAttribute("data-number") ?? 1);
+    const lines = text.split(/\r?\n/).map((line, index) => `Fråga ${firstQuestion + index}\t${line}`);
+    container.querySelector("textarea").value = /\p{L}/u.test(text) ? text : lines.join("\n");
+    container.querySelector("button").click();
   });
 }

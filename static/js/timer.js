@@ -10,7 +10,7 @@ const timerOf = (sheet) => /** @type {HTMLElement} */ (sheet.querySelector("[dat
  * The § is taken up now.
  * @param {HTMLElement} sheet
  */
-export function restart(sheet) {
+export function restartTimer(sheet) {
   const timer = timerOf(sheet);
   timer.dataset.elapsed = "0";
   timer.dataset.from = String(performance.now());
@@ -20,7 +20,7 @@ export function restart(sheet) {
  * Shows the time of the § that has been taken up.
  * @param {HTMLElement} sheet
  */
-export function tick(sheet) {
+export function updateTimer(sheet) {
   const timer = timerOf(sheet);
   if (!timer.dataset.elapsed) return;
   timer.dataset.from ??= String(performance.now());

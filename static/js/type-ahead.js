@@ -24,8 +24,8 @@ export function catchTyping(row) {
   let text = "";
   const controller = new AbortController();
   document.addEventListener("keydown", (event) => {
-    const isOurs = row.contains(event.target) ? isTextField(event.target) : event.target === document.body;
-    if (!isOurs || event.metaKey || (event.ctrlKey && !event.altKey)) return;
+    const shouldCatch = row.contains(event.target) ? isTextField(event.target) : event.target === document.body;
+    if (!shouldCatch || event.metaKey || (event.ctrlKey && !event.altKey)) return;
     if (event.key === "Backspace") text = text.slice(0, -1);
     else if (event.key === "Enter") text += "\n";
     else if ([...event.key].length === 1) text += event.key;
@@ -41,14 +41,14 @@ export function catchTyping(row) {
       if (!isTextField(field)) return;
       field.focus({ preventScroll: true });
       putCaretLast(field);
-      const typed = text.trim() && text.replace(/^\n+/, "").replaceAll("\n", " ");
+      const insertion = text.trim() && text.replace(/^\n+/, "").replaceAll("\n", " ");
       text = "";
-      if (!typed) return;
+      if (!insertion) return;
       if (field.isContentEditable) {
-        field.closest("running-text").editor.insertText(typed, { atEnd: true });
+        field.closest("running-text").editor.insertText(insertion, { atEnd: true });
         return;
       }
-      field.setRangeText(typed, field.value.length, field.value.length, "end");
+      field.setRangeText(insertion, field.value.length, field.value.length, "end");
       field.dispatchEvent(new Event("input", { bubbles: true }));
     },
   };

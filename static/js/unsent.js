@@ -5,22 +5,22 @@
  */
 import { prefixOf } from "./kept.js";
 
-const TURN = "klubba-unsent";
+const LOCK_NAME = "klubba-unsent";
 
 /** @param {string} token of this login */
 async function sendAll(token) {
   for (const [key, text] of Object.entries(localStorage)) {
     if (!key.startsWith(`${prefixOf()}${document.body.dataset.person}:`) || !text.startsWith("{")) continue;
     /** @type {import("./kept.js").Copy} */
-    const { to, ...copy } = JSON.parse(text);
-    if (!to) continue;
-    const body = new URLSearchParams([...copy.fields, ["version", copy.version], ["csrf_token", token]]);
-    const answer = await fetch(to, { method: "POST", body, headers: { Accept: "application/json" } });
-    if (answer.ok && !answer.redirected) {
+    const { to: submitUrl, ...draft } = JSON.parse(text);
+    if (!submitUrl) continue;
+    const body = new URLSearchParams([...draft.fields, ["version", draft.version], ["csrf_token", token]]);
+    const response = await fetch(submitUrl, { method: "POST", body, headers: { Accept: "application/json" } });
+    if (response.ok && !response.redirected) {
       localStorage.removeItem(key);
       // The page that is kept for reading without network has to show it too.
-      (await navigator.serviceWorker?.getRegistration(to))?.active?.postMessage("renew");
-    } else if (answer.status > 401 && answer.status < 500) localStorage.setItem(key, JSON.stringify(copy));
+      (await navigator.serviceWorker?.getRegistration(submitUrl))?.active?.postMessage("renew");
+    } else if (response.status > 401 && response.status < 500) localStorage.setItem(key, JSON.stringify(draft));
   }
 }
 
@@ -28,8 +28,8 @@ async function sendAll(token) {
 export async function send() {
   const token = document.querySelector("[name=csrf_token]")?.value;
   if (document.querySelector("[data-anywhere]")) {
-    await navigator.locks.request(TURN, { mode: "shared" }, () => new Promise(() => {}));
+    await navigator.locks.request(LOCK_NAME, { mode: "shared" }, () => new Promise(() => {}));
   } else if (token) {
-    await navigator.locks.request(TURN, { ifAvailable: true }, (turn) => turn && sendAll(token));
+    await navigator.locks.request(LOCK_NAME, { ifAvailable: true }, (lock) => lock && sendAll(token));
   }
 }

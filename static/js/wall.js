@@ -4,70 +4,70 @@
  * @module wall
  */
 
-const EVERY = 2000;
-const PATIENCE = 10_000;
-const SMALLEST = 0.5;
+const POLL_MS = 2000;
+const TIMEOUT_MS = 10_000;
+const MIN_SCALE = 0.5;
 
 /**
  * Nobody scrolls a wall: makes the letters smaller until the last line is on the screen.
  * @param {HTMLElement} wall
  */
-function fit(wall) {
+function fitToScreen(wall) {
   const last = wall.querySelector(".wall-sheet > :last-child");
-  let share = 1;
+  let scale = 1;
   wall.style.removeProperty("--fit");
-  while (last && share > SMALLEST && last.getBoundingClientRect().bottom + scrollY > innerHeight - 16) {
-    share -= 0.05;
-    wall.style.setProperty("--fit", String(share));
+  while (last && scale > MIN_SCALE && last.getBoundingClientRect().bottom + scrollY > innerHeight - 16) {
+    scale -= 0.05;
+    wall.style.setProperty("--fit", String(scale));
   }
 }
 
 /** @param {HTMLElement} wall */
 export function start(wall) {
-  fit(wall);
-  addEventListener("resize", () => fit(wall));
+  fitToScreen(wall);
+  addEventListener("resize", () => fitToScreen(wall));
   const notice = /** @type {HTMLElement} */ (document.querySelector("[data-wall-notice]"));
-  let tag = wall.dataset.tag ?? "";
-  let seen = wall.dataset.seen ?? "";
+  let etag = wall.dataset.tag ?? "";
+  let updatedAt = wall.dataset.seen ?? "";
 
-  let lost = false;
+  let isOffline = false;
 
-  const tell = (/** @type {string} */ text) => {
+  const showNotice = (/** @type {string} */ text) => {
     if (notice.textContent !== text) notice.textContent = text;
   };
 
-  async function ask() {
-    const headers = { Accept: "application/json", "If-None-Match": tag };
-    const answer = await fetch(wall.dataset.wall, { headers, cache: "no-store", signal: AbortSignal.timeout(PATIENCE) });
-    if (answer.redirected || answer.status === 401) return tell("Inloggningen har gått ut. Logga in igen för att följa mötet.");
-    if (answer.status === 304) return tell("");
-    if (!answer.ok) throw new Error(String(answer.status));
-    const found = await answer.json();
-    tag = answer.headers.get("ETag") ?? "";
-    seen = found.seen;
-    if (wall.innerHTML.trim() !== found.html.trim()) wall.innerHTML = found.html;
-    fit(wall);
-    return tell("");
+  async function refresh() {
+    const headers = { Accept: "application/json", "If-None-Match": etag };
+    const response = await fetch(wall.dataset.wall, { headers, cache: "no-store", signal: AbortSignal.timeout(TIMEOUT_MS) });
+    if (response.redirected || response.status === 401) return showNotice("Inloggningen har gått ut. Logga in igen för att följa mötet.");
+    if (response.status === 304) return showNotice("");
+    if (!response.ok) throw new Error(String(response.status));
+    const update = await response.json();
+    etag = response.headers.get("ETag") ?? "";
+    updatedAt = update.seen;
+    if (wall.innerHTML.trim() !== update.html.trim()) wall.innerHTML = update.html;
+    fitToScreen(wall);
+    return showNotice("");
   }
 
-  async function follow() {
+  async function poll() {
     try {
-      if (!document.hidden) await ask();
-      lost = false;
+      if (!document.hidden) await refresh();
+      isOffline = false;
     } catch {
-      if (!lost) tell(`Ingen kontakt. Bilden visar läget kl. ${seen}.`);
-      lost = true;
+      if (!isOffline) showNotice(`Ingen kontakt. Bilden visar läget kl. ${updatedAt}.`);
+      isOffline = true;
     }
-    setTimeout(follow, EVERY);
+    setTimeout(poll, POLL_MS);
   }
-  setTimeout(follow, EVERY);
+  setTimeout(poll, POLL_MS);
 
   // Sent without a network, a form would leave the chair with the browser's own error page.
   wall.addEventListener("submit", (event) => {
-    if (navigator.onLine && !lost) return;
+    if (navigator.onLine && !isOffline) return;
     event.preventDefault();
-    lost = true;
-    tell("Ingen kontakt. Det du valde är inte sparat. Välj det igen när nätet är tillbaka.");
+    isOffline = true;
+    showNotice("Ingen kontakt. Det du valde är inte sparat. Välj det igen när nätet är tillbaka.");
     notice.scrollIntoView({ block: "nearest" });
   });
 }

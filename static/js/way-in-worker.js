@@ -3,50 +3,50 @@
  * the link in a summons or any other page (ADR 19). It keeps nothing itself.
  */
 // The page of papers, the meeting that it belongs to, and the meeting's last day.
-const KEPT = /^klubba-las:((.*)\/[^/]+):\d+(?::([\d-]+))?$/;
+const CACHE_NAME = /^klubba-las:((.*)\/[^/]+):\d+(?::([\d-]+))?$/;
 const DAY = /\d{4}-\d{2}-\d{2}/;
 
 /** The meetings whose papers are kept and whose day has not ended, the next one first. */
-async function meetings() {
+async function listCachedMeetings() {
   const today = new Date().toLocaleDateString("sv-SE", { timeZone: "Europe/Stockholm" });
   return (await caches.keys())
-    .map((name) => KEPT.exec(name))
+    .map((name) => CACHE_NAME.exec(name))
     .filter(Boolean)
     .map(([, papers, meeting, last]) => ({ papers, meeting, last, day: DAY.exec(meeting)?.[0] ?? "" }))
     .filter(({ last, day }) => (last ?? day) >= today)
-    .sort((one, other) => one.day.localeCompare(other.day));
+    .sort((first, second) => first.day.localeCompare(second.day));
 }
 
 /** @param {{papers: string, day: string}} meeting */
-function line({ papers, day }) {
-  const words = new Date(`${day}T12:00`).toLocaleDateString("sv-SE", { dateStyle: "long" });
-  return `<li><a href="${papers}">Handlingar till sammanträdet ${words}</a></li>`;
+function renderLink({ papers, day }) {
+  const dateText = new Date(`${day}T12:00`).toLocaleDateString("sv-SE", { dateStyle: "long" });
+  return `<li><a href="${papers}">Handlingar till sammanträdet ${dateText}</a></li>`;
 }
 
-/** @param {{papers: string, day: string}[]} found */
-const choice = (found) => new Response(`<!doctype html><html lang="sv"><meta charset="utf-8">
+/** @param {{papers: string, day: string}[]} meetings */
+const renderMeetingList = (meetings) => new Response(`<!doctype html><html lang="sv"><meta charset="utf-8">
 <meta name="viewport" content="width=device-width"><title>Ingen kontakt med Klubba</title>
 <style>body { max-width: 40rem; margin: 2rem auto; padding: 0 1rem; font: 1.125rem/1.6 system-ui }
 a { display: inline-block; padding: .5rem 0 }</style>
 <main><h1>Ingen kontakt med Klubba</h1><p>Det här är sparat på den här enheten och kan läsas utan nät:</p>
-<ul>${found.map(line).join("")}</ul></main></html>`, { headers: { "Content-Type": "text/html; charset=utf-8" } });
+<ul>${meetings.map(renderLink).join("")}</ul></main></html>`, { headers: { "Content-Type": "text/html; charset=utf-8" } });
 
 /** @param {Request} request */
-async function lead(request) {
+async function fetchOrFallBack(request) {
   try {
     return await fetch(request);
-  } catch (fault) {
-    const found = await meetings();
+  } catch (error) {
+    const meetings = await listCachedMeetings();
     const { pathname } = new URL(request.url);
-    const meant = found.find(({ meeting }) => pathname === meeting || pathname.startsWith(`${meeting}/`));
-    if (meant || found.length === 1) return Response.redirect((meant ?? found[0]).papers);
-    if (found.length > 0) return choice(found);
-    throw fault;
+    const requested = meetings.find(({ meeting }) => pathname === meeting || pathname.startsWith(`${meeting}/`));
+    if (requested || meetings.length === 1) return Response.redirect((requested ?? meetings[0]).papers);
+    if (meetings.length > 0) return renderMeetingList(meetings);
+    throw error;
   }
 }
 
 self.addEventListener("install", () => self.skipWaiting());
 self.addEventListener("fetch", (event) => {
   const { method, mode } = event.request;
-  if (method === "GET" && mode === "navigate") event.respondWith(lead(event.request));
+  if (method === "GET" && mode === "navigate") event.respondWith(fetchOrFallBack(event.request));
 });

@@ -50,21 +50,21 @@ const withoutEmpty = (blocks) => blocks.filter((block) => textOf(block).trim());
 
 /** @param {Node[]} blocks @returns {string} a line for each block and row */
 export const formatWords = (blocks) => withoutEmpty(blocks)
-  .map((block, index, all) => (block.type === "table" && all[index - 1]?.type === "table" ? "\n" : "") + formatBlock(block)).join("\n");
+  .map((block, index, allBlocks) => (block.type === "table" && allBlocks[index - 1]?.type === "table" ? "\n" : "") + formatBlock(block)).join("\n");
 
 /** @param {string} words */
-const fold = (words) => words.split("\n").filter((line) => line.trim())
+const normalizeWhitespace = (words) => words.split("\n").filter((line) => line.trim())
   .map((line) => line.split("\t").map((cell) => cell.trim().replace(/\s+/g, " ")).join("\t")).join("\n");
 
 /**
  * Reads plain words: tabs make a table, and no other sign means anything.
  * @param {string} words
- * @param {Node[]} known blocks that keep their look if their lines are still there
+ * @param {Node[]} knownBlocks blocks that keep their look if their lines are still there
  * @returns {Node[]}
  */
-export function parseWords(words, known = []) {
-  if (fold(formatWords(known)) === fold(words)) return known;
-  const byWords = new Map(withoutEmpty(known).map((block) => [fold(formatBlock(block)), block]));
+export function parseWords(words, knownBlocks = []) {
+  if (normalizeWhitespace(formatWords(knownBlocks)) === normalizeWhitespace(words)) return knownBlocks;
+  const blocksByText = new Map(withoutEmpty(knownBlocks).map((block) => [normalizeWhitespace(formatBlock(block)), block]));
   const text = unquoteCells(words.replace(/\r\n?|[\v\f\u2028\u2029]/g, "\n")).replace(/[\0-\b\x0e-\x1f\x7f]/g, "");
   /** @type {string[][]} each line by itself, but lines with tabs together */
   const runs = [];
@@ -73,12 +73,12 @@ export function parseWords(words, known = []) {
     else runs.push([line]);
   }
   return withoutEmpty(runs.flatMap((lines) => {
-    const same = byWords.get(fold(lines.join("\n")));
+    const knownBlock = blocksByText.get(normalizeWhitespace(lines.join("\n")));
     const rows = lines.map((line) => line.split("\t").map((cell) => cell.trim()));
     const filled = rows.map((row) => row.filter(Boolean));
     const isList = filled.every((row) => row.length < 2 || (row.length === 2 && LIST_LABEL.test(row[0])));
-    if (same) return [same];
-    if (isList || (rows.length === 1 && rows[0].length < 3)) return lines.map((line) => byWords.get(fold(line)) ?? makeParagraph(line.trim()));
+    if (knownBlock) return [knownBlock];
+    if (isList || (rows.length === 1 && rows[0].length < 3)) return lines.map((line) => blocksByText.get(normalizeWhitespace(line)) ?? makeParagraph(line.trim()));
     return [makeTable(rows.map((row) => row.map(makeParagraph)), guessHead(rows))];
   }));
 }

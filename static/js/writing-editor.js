@@ -13,15 +13,15 @@ import { schema } from "./writing-schema.js";
 import { createToolbar } from "./writing-toolbar.js";
 
 const DEFAULT_LIMIT = 100_000;
-const UNPOSTED = new Set(["colspan", "rowspan", "colwidth", "fixed"]);
+const UNPOSTED_ATTRIBUTES = new Set(["colspan", "rowspan", "colwidth", "fixed"]);
 
 /** @param {string} words @param {string} tree */
 function readDocument(words, tree) {
-  let known = [];
+  let storedBlocks = [];
   try {
-    known = schema.nodeFromJSON(JSON.parse(tree)).toJSON().content ?? [];
+    storedBlocks = schema.nodeFromJSON(JSON.parse(tree)).toJSON().content ?? [];
   } catch { /* the words are enough */ }
-  const blocks = parseWords(words, known).map((block) => (block.type === "point" ? { ...block, attrs: { ...block.attrs, fixed: true } } : block));
+  const blocks = parseWords(words, storedBlocks).map((block) => (block.type === "point" ? { ...block, attrs: { ...block.attrs, fixed: true } } : block));
   const doc = schema.nodeFromJSON({ type: "doc", content: blocks.length ? blocks : [makeParagraph("")] });
   return arrange(EditorState.create({ doc }).tr).doc;
 }
@@ -32,28 +32,28 @@ const isPageKey = (event) => event.key === "Escape" || (event.key === "Enter" &&
 
 /**
  * Lets the editor take over the textarea's id, label and description.
- * @param {HTMLTextAreaElement} area
+ * @param {HTMLTextAreaElement} textarea
  * @returns {Record<string, string>} the editor's attributes
  */
-function takeOver(area) {
-  const [label] = area.labels;
-  if (label) label.id ||= `${area.id}-label`;
+function takeOver(textarea) {
+  const [label] = textarea.labels;
+  if (label) label.id ||= `${textarea.id}-label`;
   const attributes = {
-    id: area.id, class: "writing-text", role: "textbox", "aria-multiline": "true", "data-rows-shown": String(area.rows), "aria-labelledby": label?.id,
-    ...Object.fromEntries(["aria-describedby", "aria-invalid", "data-focus"].map((name) => [name, area.getAttribute(name)])),
+    id: textarea.id, class: "writing-text", role: "textbox", "aria-multiline": "true", "data-rows-shown": String(textarea.rows), "aria-labelledby": label?.id,
+    ...Object.fromEntries(["aria-describedby", "aria-invalid", "data-focus"].map((name) => [name, textarea.getAttribute(name)])),
   };
-  area.removeAttribute("id");
-  area.removeAttribute("data-focus");
-  area.hidden = true;
+  textarea.removeAttribute("id");
+  textarea.removeAttribute("data-focus");
+  textarea.hidden = true;
   return Object.fromEntries(Object.entries(attributes).filter(([, value]) => typeof value === "string"));
 }
 
 /** @param {HTMLElement} host a <running-text> */
 export function createEditor(host) {
-  const area = host.querySelector("textarea");
-  const treeField = host.querySelector("input[type=hidden]") ?? area.form.elements[`${area.name}-tree`];
-  const [label] = area.labels;
-  const hadFocus = document.activeElement === area;
+  const textarea = host.querySelector("textarea");
+  const treeField = host.querySelector("input[type=hidden]") ?? textarea.form.elements[`${textarea.name}-tree`];
+  const [label] = textarea.labels;
+  const hadFocus = document.activeElement === textarea;
   const frame = Object.assign(document.createElement("div"), { className: "writing" });
   const status = Object.assign(document.createElement("p"), { className: "writing-status", role: "status" });
   const plugins = [
@@ -64,14 +64,14 @@ export function createEditor(host) {
     layout,
     tables.tableEditing(),
   ];
-  const readForm = () => area.value + treeField.value;
+  const readForm = () => textarea.value + treeField.value;
   const createState = () => {
-    const doc = readDocument(area.value, treeField.value);
+    const doc = readDocument(textarea.value, treeField.value);
     return EditorState.create({ doc, plugins, selection: Selection.atEnd(doc) });
   };
   const state = createState();
-  const attributes = takeOver(area);
-  let shown = readForm();
+  const attributes = takeOver(textarea);
+  let lastFormValue = readForm();
 
   host.append(frame);
   const view = new EditorView(frame, {
@@ -84,21 +84,21 @@ export function createEditor(host) {
       toolbar.update();
       if (view.state.doc === before) return;
       const tree = view.state.doc.toJSON();
-      area.value = formatWords(tree.content);
-      treeField.value = JSON.stringify(tree, (name, value) => (UNPOSTED.has(name) ? undefined : value));
-      shown = readForm();
-      area.dispatchEvent(new Event("input", { bubbles: true }));
+      textarea.value = formatWords(tree.content);
+      treeField.value = JSON.stringify(tree, (name, value) => (UNPOSTED_ATTRIBUTES.has(name) ? undefined : value));
+      lastFormValue = readForm();
+      textarea.dispatchEvent(new Event("input", { bubbles: true }));
     },
   });
   const toolbar = createToolbar(view);
   frame.prepend(toolbar.element);
   frame.append(status);
 
-  const listening = new AbortController();
-  const { signal } = listening;
-  area.form?.addEventListener("input", () => {
-    if (readForm() === shown) return;
-    shown = readForm();
+  const controller = new AbortController();
+  const { signal } = controller;
+  textarea.form?.addEventListener("input", () => {
+    if (readForm() === lastFormValue) return;
+    lastFormValue = readForm();
     view.updateState(createState());
     toolbar.update();
   }, { signal });
@@ -112,10 +112,10 @@ export function createEditor(host) {
       view.dispatch((atEnd ? tr.setSelection(selection.constructor.atEnd(doc)) : tr).insertText(text));
     },
     destroy() {
-      listening.abort();
+      controller.abort();
       view.destroy();
       frame.remove();
-      Object.assign(area, { id: attributes.id, hidden: false });
+      Object.assign(textarea, { id: attributes.id, hidden: false });
     },
   };
 }

@@ -10,7 +10,7 @@ import { DEEPEST_LEVEL, nodes } from "./writing-schema.js";
 const EMPTY_CELLS = new Set(["", "-", "–", "—", "−"]);
 
 /** Counts the points. A fixed number that counting gives anyway is fixed no longer. */
-function countPoints(tr) {
+function numberListItems(tr) {
   let above = []; // the latest point on each level
   tr.doc.forEach((node, position) => {
     if (node.type !== nodes.point) {
@@ -19,9 +19,9 @@ function countPoints(tr) {
     }
     const { list } = node.attrs;
     const level = Math.min(node.attrs.level, above.length, DEEPEST_LEVEL);
-    const counted = above[level]?.list === list ? above[level].number + 1 : 1;
-    const fixed = list !== "bullet" && node.attrs.fixed && node.attrs.number !== counted;
-    const attrs = { level, list, fixed, number: fixed ? node.attrs.number : (list === "bullet" ? null : counted) };
+    const expectedNumber = above[level]?.list === list ? above[level].number + 1 : 1;
+    const fixed = list !== "bullet" && node.attrs.fixed && node.attrs.number !== expectedNumber;
+    const attrs = { level, list, fixed, number: fixed ? node.attrs.number : (list === "bullet" ? null : expectedNumber) };
     above = [...above.slice(0, level), attrs];
     for (const [name, value] of Object.entries(attrs)) if (node.attrs[name] !== value) tr.setNodeAttribute(position, name, value);
   });
@@ -40,7 +40,7 @@ function surroundTables(tr) {
 
 /** @returns the transaction, with the steps that put its document in order */
 export function arrange(tr) {
-  countPoints(tr);
+  numberListItems(tr);
   surroundTables(tr);
   return tr;
 }

@@ -16,10 +16,10 @@ const DIALOG = `<form class="form" method="dialog" novalidate>
     <button class="button button-secondary" value="remove" name="remove">Ta bort länken</button>
     <button class="button button-quiet" value="cancel">Avbryt</button></div></form>`;
 
-/** @param {string} typed @returns {string} with the scheme that people leave out */
-function completeAddress(typed) {
-  if (/^[^\s@:/]+@[^\s@/]+\.[^\s@/]+$/.test(typed)) return `mailto:${typed}`;
-  return /^[^\s:/]+\.[^\s:/]+(?:\/|$)/.test(typed) ? `https://${typed}` : typed;
+/** @param {string} typedUrl @returns {string} with the scheme that people leave out */
+function completeUrl(typedUrl) {
+  if (/^[^\s@:/]+@[^\s@/]+\.[^\s@/]+$/.test(typedUrl)) return `mailto:${typedUrl}`;
+  return /^[^\s:/]+\.[^\s:/]+(?:\/|$)/.test(typedUrl) ? `https://${typedUrl}` : typedUrl;
 }
 
 /** Returns the selection within its first block, widened to the whole link that it begins in. */
@@ -46,9 +46,9 @@ export function editLink(state, dispatch, view) {
   [address.value, words.value, remove.hidden] = [href, selected, !href];
 
   dialog.addEventListener("submit", (event) => {
-    const typed = address.value.trim();
-    const link = marks.link.create({ href: completeAddress(typed) });
-    const text = words.value.trim() ? words.value : typed;
+    const typedUrl = address.value.trim();
+    const link = marks.link.create({ href: completeUrl(typedUrl) });
+    const text = words.value.trim() ? words.value : typedUrl;
     if (event.submitter.value === "cancel") return;
     if (event.submitter === remove) dispatch(view.state.tr.removeMark(from, to, marks.link));
     else if (!isPrintableLink(link.attrs.href)) {

@@ -16,8 +16,8 @@ const ADVICE = "Dela upp den eller lägg den som bilaga.";
 /** @returns {string} why the blocks cannot be taken, or nothing */
 function checkSize(blocks, state, limit) {
   const { doc, selection: { from, to } } = state;
-  const kept = formatWords(doc.toJSON().content).length - doc.textBetween(from, to, "\n").length;
-  if (kept + formatWords(blocks).length > limit) {
+  const remainingLength = formatWords(doc.toJSON().content).length - doc.textBetween(from, to, "\n").length;
+  if (remainingLength + formatWords(blocks).length > limit) {
     return `Inget klistrades in. Texten får vara högst ${limit.toLocaleString("sv-SE")} tecken. ${ADVICE}`;
   }
   const isTooLarge = ({ type, content: rows }) => type === "table"
@@ -36,30 +36,30 @@ function toSlice(blocks, state) {
 }
 
 /** Keeps the space between pasted words and the text around them. */
-function keepEdgeSpaces(blocks, plain) {
+function keepEdgeSpaces(blocks, plainText) {
   if (blocks.length !== 1 || blocks[0].type !== "paragraph") return blocks;
-  const space = (isThere) => (isThere ? [{ type: "text", text: " " }] : []);
-  return [{ type: "paragraph", content: [...space(plain.startsWith(" ")), ...blocks[0].content, ...space(plain.endsWith(" "))] }];
+  const space = (isNeeded) => (isNeeded ? [{ type: "text", text: " " }] : []);
+  return [{ type: "paragraph", content: [...space(plainText.startsWith(" ")), ...blocks[0].content, ...space(plainText.endsWith(" "))] }];
 }
 
 /**
  * @param {number} limit characters in the whole text
- * @param {(message: string) => void} tell
+ * @param {(message: string) => void} showMessage
  */
-export function pasting(limit, tell) {
+export function pasting(limit, showMessage) {
   /** @type {{blocks: object[], message: string} | null} what was read, between the library's calls */
   let incoming = null;
-  let plain = "";
+  let plainText = "";
   let isRefused = false;
   return new Plugin({
     props: {
       handleDOMEvents: {
         paste(_, { clipboardData }) {
-          [plain, isRefused] = [clipboardData?.getData("text/plain") ?? "", false];
-          tell(clipboardData?.files.length && !plain ? "Bilder och filer kan inte klistras in i texten. Lägg dem som bilagor." : "");
+          [plainText, isRefused] = [clipboardData?.getData("text/plain") ?? "", false];
+          showMessage(clipboardData?.files.length && !plainText ? "Bilder och filer kan inte klistras in i texten. Lägg dem som bilagor." : "");
         },
         drop() {
-          [plain, isRefused] = ["", false];
+          [plainText, isRefused] = ["", false];
         },
       },
       transformPastedHTML(html) {
@@ -73,15 +73,15 @@ export function pasting(limit, tell) {
         return text.trim() ? "" : text;
       },
       transformPasted(slice, { state, dragging }) {
-        const read = incoming;
+        const parsed = incoming;
         incoming = null;
-        if (dragging || (read && !read.blocks.length && slice.size && !plain.trim())) return slice; // moved text, or spaces
-        const blocks = read?.blocks ?? slice.content.toJSON() ?? [];
-        const refusal = checkSize(read ? blocks : [{ type: "paragraph", content: blocks }], state, limit);
-        if (refusal || read?.message) tell(refusal || read.message);
-        isRefused = Boolean(refusal) || !blocks.some(textOf);
+        if (dragging || (parsed && !parsed.blocks.length && slice.size && !plainText.trim())) return slice; // moved text, or spaces
+        const blocks = parsed?.blocks ?? slice.content.toJSON() ?? [];
+        const errorMessage = checkSize(parsed ? blocks : [{ type: "paragraph", content: blocks }], state, limit);
+        if (errorMessage || parsed?.message) showMessage(errorMessage || parsed.message);
+        isRefused = Boolean(errorMessage) || !blocks.some(textOf);
         if (isRefused) return Slice.empty;
-        if (read) return toSlice(keepEdgeSpaces(blocks, plain), state);
+        if (parsed) return toSlice(keepEdgeSpaces(blocks, plainText), state);
         const isSeveralLines = blocks.length > 1 && !blocks.every(({ type }) => type === "row" || type === "cell");
         return tables.isInTable(state) && isSeveralLines ? toSlice(blocks, state) : slice;
       },

@@ -9,7 +9,7 @@ import { Schema } from "./library.js";
 export const OWN_MARK = "data-running-text";
 export const DEEPEST_LEVEL = 2;
 
-const own = { [OWN_MARK]: "" };
+const ownAttributes = { [OWN_MARK]: "" };
 
 /** A point is a list of one item, so that the browser draws its label and a screen reader says it. */
 const point = {
@@ -29,15 +29,15 @@ const point = {
     }),
   }],
   toDOM: ({ attrs: { level, list, number, fixed } }) => (list === "bullet"
-    ? ["ul", { ...own, "data-level": level }, ["li", 0]]
-    : ["ol", { ...own, "data-level": level, "data-fixed": fixed ? "" : null, start: number, type: list === "letter" ? "a" : "1" }, ["li", 0]]),
+    ? ["ul", { ...ownAttributes, "data-level": level }, ["li", 0]]
+    : ["ol", { ...ownAttributes, "data-level": level, "data-fixed": fixed ? "" : null, start: number, type: list === "letter" ? "a" : "1" }, ["li", 0]]),
 };
 
 export const schema = new Schema({
   nodes: {
     doc: { content: "block+" },
-    paragraph: { group: "block", content: "text*", parseDOM: [{ tag: "p" }], toDOM: () => ["p", own, 0] },
-    heading: { group: "block", content: "text*", defining: true, parseDOM: [{ tag: "h3" }], toDOM: () => ["h3", own, 0] },
+    paragraph: { group: "block", content: "text*", parseDOM: [{ tag: "p" }], toDOM: () => ["p", ownAttributes, 0] },
+    heading: { group: "block", content: "text*", defining: true, parseDOM: [{ tag: "h3" }], toDOM: () => ["h3", ownAttributes, 0] },
     point,
     table: {
       group: "block",
@@ -46,7 +46,7 @@ export const schema = new Schema({
       isolating: true,
       attrs: { head: { default: false } },
       parseDOM: [{ tag: "table", getAttrs: (table) => ({ head: "head" in table.dataset }) }],
-      toDOM: ({ attrs }) => ["table", { ...own, "data-head": attrs.head ? "" : null }, ["tbody", 0]],
+      toDOM: ({ attrs }) => ["table", { ...ownAttributes, "data-head": attrs.head ? "" : null }, ["tbody", 0]],
     },
     row: { content: "cell*", tableRole: "row", parseDOM: [{ tag: "tr" }], toDOM: () => ["tr", 0] },
     cell: {

@@ -7,16 +7,16 @@ import * as commands from "./writing-commands.js";
 import { editLink } from "./writing-link.js";
 import { marks } from "./writing-schema.js";
 
-const inTable = (label, command, isPressed) => ({ label, command, isPressed, isShown: tables.isInTable });
-const list = (sign, label, name) => ({ sign, label, command: commands.toggleList(name), isPressed: commands.isInList(name) });
+const tableTool = (label, command, isPressed) => ({ label, command, isPressed, isShown: tables.isInTable });
+const listTool = (sign, label, name) => ({ sign, label, command: commands.toggleList(name), isPressed: commands.isInList(name) });
 
 const TOOLS = [
   { sign: "F", tag: "strong", label: "Fet", command: commands.toggleBold, isPressed: commands.hasMark(marks.bold) },
   { sign: "K", tag: "em", label: "Kursiv", command: commands.toggleItalic, isPressed: commands.hasMark(marks.italic) },
   { label: "Rubrik", command: commands.toggleHeading, isPressed: commands.isHeading },
-  list("•", "Punktlista", "bullet"),
-  list("1.", "Numrerad lista", "number"),
-  list("a)", "Bokstavslista", "letter"),
+  listTool("•", "Punktlista", "bullet"),
+  listTool("1.", "Numrerad lista", "number"),
+  listTool("a)", "Bokstavslista", "letter"),
   { label: "Tabell", command: commands.insertTable },
   { label: "Länk", command: editLink },
   { label: "Ångra", command: history.undo },
@@ -25,12 +25,12 @@ const TOOLS = [
 const CONTEXT_TOOLS = [
   { label: "Minska indrag", command: commands.indent(-1), isShown: commands.isPoint },
   { label: "Öka indrag", command: commands.indent(1), isShown: commands.isPoint },
-  inTable("Ny rad", tables.addRowAfter),
-  inTable("Ny kolumn", tables.addColumnAfter),
-  inTable("Rubrikrad", commands.toggleHead, commands.hasHead),
-  inTable("Ta bort rad", commands.deleteRow),
-  inTable("Ta bort kolumn", commands.deleteColumn),
-  inTable("Ta bort tabell", tables.deleteTable),
+  tableTool("Ny rad", tables.addRowAfter),
+  tableTool("Ny kolumn", tables.addColumnAfter),
+  tableTool("Rubrikrad", commands.toggleHead, commands.hasHead),
+  tableTool("Ta bort rad", commands.deleteRow),
+  tableTool("Ta bort kolumn", commands.deleteColumn),
+  tableTool("Ta bort tabell", tables.deleteTable),
 ];
 
 function createButton(view, { sign, tag = "span", label, command }) {
@@ -59,13 +59,13 @@ export function createToolbar(view) {
 
   element.addEventListener("mousedown", (event) => event.preventDefault()); // the selection stays
   element.addEventListener("keydown", (event) => {
-    const shown = buttons.filter((button) => !button.hidden);
-    const index = shown.indexOf(event.target);
-    const next = { ArrowRight: (index + 1) % shown.length, ArrowLeft: index - 1, Home: 0, End: -1 }[event.key];
+    const visibleButtons = buttons.filter((button) => !button.hidden);
+    const index = visibleButtons.indexOf(event.target);
+    const next = { ArrowRight: (index + 1) % visibleButtons.length, ArrowLeft: index - 1, Home: 0, End: -1 }[event.key];
     if (next === undefined || event.altKey) return;
     event.preventDefault();
-    setTabStop(shown.at(next));
-    shown.at(next).focus();
+    setTabStop(visibleButtons.at(next));
+    visibleButtons.at(next).focus();
   });
 
   function update() {

@@ -21,7 +21,7 @@ let signRequest = null;
 const realNow = Date.now;
 Date.now = () => scene.now ?? realNow();
 
-function build(origin, path, id, isEid, scopes) {
+function buildProvider(origin, path, id, isEid, scopes) {
   const hasKey = path === "/eid";
   const policy = interactionPolicy.base();
   if (!isEid) policy.add(new interactionPolicy.Prompt({ name: "select_account", requestable: true }), 0);
@@ -59,7 +59,7 @@ function build(origin, path, id, isEid, scopes) {
     await next();
     if (ctx.path === "/jwks" && scene.rotated) ctx.body = { keys: [jwk("next", "publicKey")] };
     if (scene.answers?.[ctx.path]) ctx.body = { ...ctx.body, ...scene.answers[ctx.path] };
-    if (ctx.body?.id_token && scene.token) ctx.body.id_token = await rewrite(ctx.body.id_token);
+    if (ctx.body?.id_token && scene.token) ctx.body.id_token = await rewriteToken(ctx.body.id_token);
     // The browser's clock is not the test's.
     const cookies = ctx.response.get("set-cookie");
     if (cookies) ctx.set("set-cookie", [cookies].flat().map((cookie) => cookie.replace(/; expires=(?!Thu, 01 Jan 1970)[^;]+/i, "")));
@@ -86,7 +86,7 @@ async function interact(provider, ctx) {
 }
 
 // A sound provider cannot be asked for a faulty token, so the real one is changed and signed anew.
-function rewrite(token) {
+function rewriteToken(token) {
   const { alg = "RS256", key = "first", kid = key, ...changes } = scene.token;
   const claims = Object.fromEntries(Object.entries({ ...decodeJwt(token), ...changes }).filter(([, value]) => value !== null));
   if (alg === "none") return new UnsecuredJWT(claims).encode();
@@ -112,9 +112,9 @@ const server = http.createServer(async (req, res) => {
 server.listen(0, "127.0.0.1", () => {
   const origin = `http://127.0.0.1:${server.address().port}`;
   providers = [
-    build(origin, "/eid", "eid", true, { [`${SE}scope/sign`]: [`${SE}claim/userSignature`] }),
-    build(origin, "/plain", "plain", true, {}),
-    build(origin, `/${tenant}/v2.0`, "kommun", false, {}),
+    buildProvider(origin, "/eid", "eid", true, { [`${SE}scope/sign`]: [`${SE}claim/userSignature`] }),
+    buildProvider(origin, "/plain", "plain", true, {}),
+    buildProvider(origin, `/${tenant}/v2.0`, "kommun", false, {}),
   ];
   console.log(origin);
 });
