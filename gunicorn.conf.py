@@ -1,4 +1,4 @@
-"""How the web server runs: the application is loaded once, and its memory is shared."""
+"""Gunicorn settings. The application is loaded once, and the workers share its memory."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Any
 
 
 def _parse_worker_count(setting: str) -> int:
-    """Read how many web processes there shall be; gunicorn alone would start none of them."""
+    """Parse WEB_WORKERS. Reject 0, with which gunicorn would start without any workers."""
     value = setting.strip(" \t\r\n\"'") or "2"
     if not value.isdecimal() or not int(value):
         raise SystemExit(f"WEB_WORKERS={value} är inget antal processer. Skriv WEB_WORKERS=2.")
@@ -31,7 +31,7 @@ logger_class = "app.kernel.http.gunicorn_log.Logger"
 
 
 def on_starting(_server: Any) -> None:
-    """Refuse to start with a database or a Word template that does not fit, and say why."""
+    """Exit with a message if the database schema does not match or a Word template is invalid."""
     if _is_fleet:  # each association was checked when it was loaded
         return
     from app.config import Settings  # noqa: PLC0415 -- the server reads this file before the app
@@ -43,7 +43,7 @@ def on_starting(_server: Any) -> None:
 
 
 def post_worker_init(worker: Any) -> None:
-    """Let each web process watch the notice board and share its threads."""
+    """Start the worker's notice board watcher and its admission control."""
     from app.command import first_views  # noqa: PLC0415 -- as above
     from app.decisions.notice_board.routes import public  # noqa: PLC0415
     from app.kernel.http.admission import Admission  # noqa: PLC0415
@@ -57,14 +57,14 @@ def post_worker_init(worker: Any) -> None:
 
 
 def when_ready(server: Any) -> None:
-    """Do before the fork what each web process would otherwise do at its first requests."""
+    """Warm up before the fork, so that workers need not do so on their first requests."""
     from app.command import first_views  # noqa: PLC0415 -- as above
     from app.kernel.http import warm_up  # noqa: PLC0415
 
     application = server.app.wsgi()
     if not _is_fleet:
         warm_up.load_shared(application)
-    # In a fleet, one is enough to build the statements that all of them use.
+    # In a fleet, one app is enough to build the statements that all of them use.
     for app in list(application.apps.values())[:1] if _is_fleet else [application]:
         with warm_up.freeze_loaded_objects():
             first_views.render_pages(app)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes .venv from the locked requirements: environment.sh base|dev. The second time is instant.
+# Creates .venv from the locked requirements: environment.sh base|dev. Does nothing if up to date.
 set -eu
 cd "$(dirname "$0")/.."
 kind="$1"
@@ -20,8 +20,8 @@ for name in "${PYTHON:-python3}" python3.14 python3.13 python3.12 python3.11; do
         break
     fi
 done
-# A Python that was compiled at home without optimisations, as pyenv makes them, runs the tests much
-# more slowly. Unless one was named, the system's takes its place when that will do.
+# A Python built without optimisations, as pyenv does by default, runs the tests much more slowly.
+# Unless PYTHON names another, use the system's instead if it is suitable.
 if [ "$kind $python" = "dev python3" ] &&
     python3 -c 'import sys, sysconfig; sys.exit("--enable-optimizations" in sysconfig.get_config_var("CONFIG_ARGS"))' &&
     /usr/bin/python3 -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
@@ -48,7 +48,7 @@ if [ ! -x .venv/bin/python ] || ! .venv/bin/python -c '' 2>/dev/null; then
     fi
 fi
 
-# The lock names everything, so nothing is resolved again.
+# The lock file lists every dependency, so nothing is resolved again.
 echo "Installing what $lock names into .venv"
 if ! { command -v uv >/dev/null 2>&1 &&
     uv pip install --quiet --python .venv/bin/python --no-deps --require-hashes -r "$lock" -r "$editor" 2>/dev/null; }; then
@@ -62,7 +62,7 @@ PYTHONPATH="${here%/.venv/bin}${PYTHONPATH:+:$PYTHONPATH}" exec "$here/python" -
 END
 chmod +x .venv/bin/klubba
 cat "$lock" "$editor" >"$stamp"
-# What the developer's file names holds what the base file names too.
+# The dev requirements include the base requirements.
 if [ "$kind" = dev ]; then
     cat requirements/base.txt "$editor" >.venv/.installed-base
 fi

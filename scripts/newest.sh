@@ -1,5 +1,5 @@
 #!/bin/sh
-# Tries this checkout on conda-forge's newest Python and on the LibreOffice of Debian stable.
+# Tests this checkout on conda-forge's newest Python and on the LibreOffice of Debian stable.
 # Everything is installed in NEWEST_DIR; .venv and the system's own programs stay as they are.
 set -eu
 cd "$(dirname "$0")/.."
@@ -14,7 +14,7 @@ done
 mkdir -p "$dir"
 dir="$(cd "$dir" && pwd)"
 
-# A folder for each day: a second try reuses the programs, and the next release gets new ones.
+# One folder per day: a rerun reuses the programs, and the next release gets new ones.
 programs="$dir/programs-$(date +%F)"
 if [ ! -e "$programs/complete" ]; then
     echo "Installing Python, veraPDF, the Open XML SDK and LibreOffice in $programs"

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs the identity provider that the tests log in at into .cache/, as its lock file says.
+# Installs the tests' identity provider into .cache/, from its lock file.
 set -eu
 cd "$(dirname "$0")/.."
 

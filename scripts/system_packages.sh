@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs the programs that the tests drive, when root on Debian or Ubuntu; else says what is missing.
+# Installs the programs that the tests need, as root on Debian or Ubuntu; otherwise lists what is missing.
 set -eu
 trap 'sh "$(dirname "$0")/oidc_provider.sh"' EXIT # last, since it needs npm
 

@@ -1,6 +1,6 @@
 /**
- * What the agenda has beyond rows.js: Enter and paste in the new row, keys in the headings, files
- * dropped on a row, and rows dragged by their number. All of it ends in an ordinary form or link.
+ * Agenda features on top of rows.js: Enter and paste in the new row, keys in the headings, dropping files
+ * on a row, and dragging rows by their number. Each one submits an ordinary form or follows a link.
  * @module agenda
  */
 
@@ -35,7 +35,7 @@ function post(page, action, values) {
 const settingsOf = (page) => page.querySelector("[data-agenda]").dataset;
 
 /**
- * Says in the row that the files are on their way, or that they are too large to send.
+ * Shows in the row that the files are uploading, or that they are too large to send.
  * @param {HTMLElement} page
  * @param {HTMLElement} row
  * @param {FileList} files

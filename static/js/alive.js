@@ -1,6 +1,6 @@
 /**
- * Brings parts of a page alive by their data attributes: the whole page when it has loaded, and what
- * is put into it later. Every page works without it.
+ * Starts the modules that data attributes ask for, on the loaded page and on content inserted later. Every
+ * page works without it.
  * @module alive
  */
 
@@ -47,9 +47,9 @@ const MODULES = [
 const loadedModules = new Map();
 
 /**
- * Starts every module that the part asks for, in the order above: rows are there before a kept text
- * is put back in them. Modules that are here already start at once, so that not a letter written in
- * a new part is missed; one that cannot be fetched is done without.
+ * Starts every module that `root` needs, in the order above, so that rows exist before a draft is restored
+ * into them. Loaded modules start synchronously, so that no keystroke in new content is missed. A module
+ * that fails to load is skipped.
  * @param {ParentNode} root
  */
 export async function enliven(root) {
@@ -60,5 +60,5 @@ export async function enliven(root) {
   const unloaded = needed.filter(({ path }) => !loadedModules.has(path));
   const started = needed.filter(({ path }) => loadedModules.has(path)).flatMap(startModule);
   await Promise.allSettled(unloaded.map(async ({ path }) => loadedModules.set(path, await import(path))));
-  await Promise.allSettled([...started, ...unloaded.flatMap(startModule)]); // an editor starts when its library has come
+  await Promise.allSettled([...started, ...unloaded.flatMap(startModule)]); // an editor is ready once its library has loaded
 }

@@ -1,5 +1,5 @@
 /**
- * The sum of some amounts while one types, and how far it is from `data-amounts` if that has a value.
+ * Shows a live sum of amounts, and its difference from `data-amounts` if that has a value.
  * @module amounts
  */
 import { formatKronor, parseOre } from "./budget.js";

@@ -1,14 +1,14 @@
 /**
- * What a form does when the server has answered autosave: new hidden values, the address of what has
- * just been made, and beside each field that could not be saved why.
+ * Updates a form from the autosave response: new hidden values, the URL of a newly created record, and an
+ * error message beside each field that could not be saved.
  * @module answered
  */
 
-/** @typedef {{name: string, label: string, text: string}} Wrong */
-/** @typedef {{saved_at: string, version?: number | string, hidden?: Record<string, string>, told?: Record<string, string>, parts?: Record<string, string>, regions?: Record<string, string>, address?: string, wrong?: Wrong[]}} Saved */
+/** @typedef {{name: string, label: string, text: string}} FieldError */
+/** @typedef {{saved_at: string, version?: number | string, hidden?: Record<string, string>, told?: Record<string, string>, parts?: Record<string, string>, regions?: Record<string, string>, address?: string, wrong?: FieldError[]}} Saved */
 
 /**
- * Takes over what the next save builds on, and the sums that the server has counted.
+ * Applies the hidden values that the next save needs, and the sums that the server computed.
  * @param {HTMLFormElement} form
  * @param {Saved} saved
  */
@@ -17,7 +17,7 @@ export function applySaveResponse(form, saved) {
   if (form.elements.version && saved.version !== undefined) form.elements.version.value = String(saved.version);
   for (const element of saved.told ? form.querySelectorAll("[data-told]") : []) {
     const text = saved.told[element.dataset.told] ?? "";
-    if (element.textContent !== text) element.textContent = text; // or a screen reader says it again
+    if (element.textContent !== text) element.textContent = text; // otherwise a screen reader repeats it
   }
   for (const part of saved.parts ? form.querySelectorAll("[data-part]") : []) part.innerHTML = saved.parts[part.dataset.part];
   for (const [id, html] of Object.entries(saved.regions ?? {})) {
@@ -27,15 +27,15 @@ export function applySaveResponse(form, saved) {
   for (const element of document.querySelectorAll("[data-when-saved]")) element.textContent = element.dataset.whenSaved;
   if (!saved.address || new URL(form.action).pathname === saved.address) return;
   form.action = saved.address;
-  form.elements.copy?.remove(); // the next new one begins empty
+  form.elements.copy?.remove(); // so that the form for the next new record starts empty
   history.replaceState(null, "", saved.address);
 }
 
 /**
- * Says beside each field what is wrong with it, and nothing beside the others.
+ * Shows each error beside its field, and clears earlier errors.
  * @param {HTMLFormElement} form
- * @param {Wrong[]} errors
- * @returns {string} the same in one line; empty when nothing is wrong
+ * @param {FieldError[]} errors
+ * @returns {string} all errors on one line; empty if there are none
  */
 export function showFieldErrors(form, errors) {
   for (const oldNote of form.querySelectorAll("[data-not-saved]")) {

@@ -1,8 +1,8 @@
 /**
- * Saves a form while someone writes: after 1.5 s of silence and when a field is left. A copy stays on
- * the device until the server has answered, so that neither a lapsed login nor a lost net costs a word.
- * The server answers {"saved_at": "14.02", "version": 7, "wrong": [fields that were left as they were]};
- * 409 means that someone else saved first.
+ * Saves a form after 1.5 s without typing, and when a field loses focus. A draft stays on the device until
+ * the server responds, so an expired session or a lost connection loses no text. The response is
+ * {"saved_at": "14.02", "version": 7, "wrong": [fields that were not saved]}; 409 means that someone else
+ * saved first.
  * @module autosave
  */
 import { applySaveResponse, showFieldErrors } from "./answered.js";
@@ -12,16 +12,16 @@ import { setSaveStatus } from "./saying.js";
 
 const DEBOUNCE_MS = 1500;
 const MAX_RETRY_MS = 60_000;
-const TIMEOUT_MS = 15_000; // a server that has not answered by then is taken for lost
+const TIMEOUT_MS = 15_000; // after this the server counts as unreachable
 const OFFLINE_MESSAGE = "Ingen kontakt – sparat på den här enheten";
 
 /** @type {WeakMap<HTMLFormElement, (act: string) => Promise<void>>} */
 const savers = new WeakMap();
 
 /**
- * Sends what a form holds; done when the server has answered or could not be reached.
+ * Saves a form now. Resolves when the server has responded or could not be reached.
  * @param {HTMLFormElement} form
- * @param {string} action the value of the button "do" that was pressed, when one was
+ * @param {string} action the value of the "do" button that was pressed, if any
  */
 export const flush = (form, action = "") => savers.get(form)?.(action) ?? Promise.resolve();
 
@@ -30,14 +30,14 @@ export function start(form) {
   let dirty = false;
   let delay = DEBOUNCE_MS;
   let timer = 0;
-  let nextAction = ""; // what the next save says about the button
+  let nextAction = ""; // the "do" value to send with the next save
   /** @type {Promise<void> | null} */
   let activeSave = null;
-  /** @type {FormData | null} sent without an answer: again as it was, or it would be a conflict with oneself */
+  /** @type {FormData | null} resent unchanged, or the user would conflict with their own save */
   let unansweredBody = null;
   /** @type {{button: HTMLElement | null} | null} a button pressed before everything was saved */
   let pendingSubmit = null;
-  let isUnreachable = false; // nobody answers: the browser would show its own page in place of the text
+  let isUnreachable = false; // submitting now would replace the text with the browser's error page
 
   const scheduleSave = (/** @type {number} */ ms) => {
     clearTimeout(timer);
@@ -137,9 +137,9 @@ export function start(form) {
   form.addEventListener("input", onInput);
   form.addEventListener("focusout", () => save());
   form.addEventListener("submit", (event) => {
-    if (!dirty && !activeSave && navigator.onLine) return; // the server has all of it
+    if (!dirty && !activeSave && navigator.onLine) return; // everything is saved
     event.preventDefault();
-    if (!activeSave) dirty = true; // what is on its way has been written down already
+    if (!activeSave) dirty = true; // a save in progress has already stored its draft
     pendingSubmit = { button: event.submitter };
     save();
   });

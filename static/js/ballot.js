@@ -1,9 +1,9 @@
 /**
- * Counts the votes of a ballot while they are marked, and marks everybody at once.
+ * Shows a live count of a ballot's votes, and lets one button mark everyone as voting yes.
  * @module ballot
  */
 
-/** @param {HTMLElement} ballot holds a fieldset of radios for everybody who votes */
+/** @param {HTMLElement} ballot contains a fieldset of radio buttons for each voter */
 export function start(ballot) {
   const output = ballot.querySelector("[data-ballot-count]");
   const rows = [...ballot.querySelectorAll("fieldset")];

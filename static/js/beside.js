@@ -1,6 +1,5 @@
 /**
- * A button sends only its own form. Before it leaves unsaved text in another one behind, the page
- * says so once.
+ * A button submits only its own form. This warns once before unsaved text in another form is lost.
  * @module beside
  */
 
@@ -16,7 +15,7 @@ export function start(page) {
   page.addEventListener("input", ({ target }) => {
     if (target.matches("textarea, input[type=text]") && target.form?.matches(MANUAL_FORMS)) editedFields.add(target);
   });
-  /** @param {Event} event @param {Element} source the form that is sent, or the head of a row that is opened */
+  /** @param {Event} event @param {Element} source the form being submitted, or the header of the row being opened */
   function warn(event, source) {
     const unsavedFields = [...editedFields].filter((field) => field.isConnected && field.form !== source && field.value !== field.defaultValue
       && !field.closest("[data-keep]"));

@@ -1,6 +1,6 @@
 /**
- * How far one has come in a meeting's papers. It stays on the device until one logs out: it works
- * without network, and nobody else learns how much a member has read.
+ * The reading position in a meeting's papers. It is stored on the device until logout, so it works offline
+ * and nobody else learns how much a member has read.
  * @module bookmark
  */
 import { prefixOf } from "./kept.js";
@@ -12,13 +12,13 @@ export function saveBookmark(id) {
   try {
     localStorage.setItem(keyOf(location.pathname), id);
   } catch {
-    // A browser that keeps nothing begins at the top.
+    // Without storage, reading starts at the top.
   }
 }
 
 /**
- * Shows on a meeting's card how far one has come, and lets its button lead there.
- * @param {HTMLElement} container data-bookmark holds the [id, label] of each item of today's agenda
+ * Shows the reading progress on a meeting's card, and points its button at the bookmarked item.
+ * @param {HTMLElement} container data-bookmark holds the [id, label] of each item of the current agenda
  */
 export function start(container) {
   const link = container.parentElement.querySelector(".buttons a");

@@ -1,12 +1,12 @@
 /**
- * Flytta in: takes dropped files and folders, and sends files one at a time, telling how far it has
- * come. Without it the form sends all of them at once.
+ * The import page: accepts dropped files and folders, and uploads them one at a time with a progress bar.
+ * Without JavaScript the form sends all files in one request.
  * @module bring
  */
-const MAX_FILE_BYTES = 25 * 1024 * 1024 - 4096; // bytes of a request, less what the other fields take
+const MAX_FILE_BYTES = 25 * 1024 * 1024 - 4096; // the request limit minus room for the other fields
 const SYSTEM_FILE = /^(\.|~\$|thumbs\.db$|desktop\.ini$)/i;
 
-/** @param {FileSystemEntry} entry @returns {Promise<File[]>} every file in it, however deep */
+/** @param {FileSystemEntry} entry @returns {Promise<File[]>} every file in it, recursively */
 const listFiles = async (entry) => {
   if (entry.isFile) return [await new Promise((resolve, reject) => entry.file(resolve, reject))];
   const reader = entry.createReader();
@@ -22,7 +22,7 @@ const listFiles = async (entry) => {
 export const start = (container) => {
   const form = container.querySelector("form");
   const status = container.querySelector("[data-told]");
-  let uploadUrl = form.action; // of the draft, once there is one
+  let uploadUrl = form.action; // becomes the import draft's URL once one exists
   let busy = false;
   let pendingFiles = null; // dropped files, until their kind is chosen
   const sentKeys = new Set();
@@ -36,7 +36,7 @@ export const start = (container) => {
   const send = async (name, value) => {
     const body = new FormData();
     for (const field of ["csrf_token", "kind"]) body.set(field, form.elements[field].value);
-    if (value.size > MAX_FILE_BYTES) body.set("too_large", `${value.size} ${value.name}`); // named among what was not read
+    if (value.size > MAX_FILE_BYTES) body.set("too_large", `${value.size} ${value.name}`); // listed among the unread files
     else body.set(name, value);
     const response = await fetch(uploadUrl, { method: "POST", body, headers: { Accept: "application/json" } });
     if (!response.ok) throw new Error(String(response.status));
@@ -83,7 +83,7 @@ export const start = (container) => {
     uploadFiles(files);
   });
 
-  // The whole page takes the drop: beside the frame the browser would open the file instead.
+  // The whole page accepts the drop; otherwise the browser would open a file dropped outside the drop zone.
   const hasFiles = (event) => event.dataTransfer.types.includes("Files");
   document.addEventListener("dragover", (event) => {
     if (!hasFiles(event)) return;

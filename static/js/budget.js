@@ -1,6 +1,6 @@
 /**
- * The sums of a budget while someone writes: rows, periods, what is applied for, who pays, and by how
- * much costs and financing differ. The server counts again when the budget is saved; its sums hold.
+ * Live sums of a budget: rows, periods, the amount applied for, financing, and the difference between
+ * costs and financing. The server recomputes them on save, and its sums are authoritative.
  * @module budget
  */
 
@@ -22,7 +22,7 @@ export function parseOre(text) {
 }
 
 /**
- * Writes öre as Swedish kronor with hard spaces, as the server does.
+ * Formats öre as Swedish kronor with non-breaking spaces, as the server does.
  * @param {number} amount
  * @returns {string}
  */
@@ -33,7 +33,7 @@ export function formatKronor(amount) {
 }
 
 /**
- * The same sentence as the server's, when costs and financing differ.
+ * Describes whether costs and financing balance, in the same words as the server.
  * @param {number} costs
  * @param {number} financing
  */
@@ -44,18 +44,18 @@ function describeBalance(costs, financing) {
     + `${formatKronor(Math.abs(difference))} ${difference > 0 ? "mindre" : "mer"} än kostnaderna.`;
 }
 
-/** @param {HTMLElement} balanceNote where it says whether costs and financing agree */
+/** @param {HTMLElement} balanceNote shows whether costs and financing agree */
 export function start(balanceNote) {
   const form = /** @type {HTMLFormElement} */ (balanceNote.closest("form"));
   const findOutputs = (/** @type {string} */ name) => form.querySelectorAll(`output[data-sum="${name}"]`);
   const setOutputs = (/** @type {Iterable<HTMLOutputElement>} */ sums, /** @type {string} */ text) => {
     for (const output of sums) if (output.value !== text) output.value = text;
   };
-  // A call may leave a table out.
+  // A call for applications may omit a table.
   const findAmountInputs = (/** @type {ParentNode | null} */ root) => [...(root?.querySelectorAll("input.budget-amount") ?? [])];
   const sumInputs = (/** @type {HTMLInputElement[]} */ inputs) => inputs.reduce((total, input) => total + (parseOre(input.value) ?? 0), 0);
 
-  /** Sums the costs by row and by period; returns all of them. */
+  /** Updates the cost sums by row and by period, and returns the total. */
   function updateCostSums() {
     const rows = [...form.querySelectorAll("#costs [data-row]")].map((row) => [row, findAmountInputs(row)]);
     rows.forEach(([row, inputs]) => setOutputs(row.querySelectorAll("output"), formatKronor(sumInputs(inputs))));

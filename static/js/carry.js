@@ -1,10 +1,10 @@
 /**
- * Values that are carried by hand to another system: "Kopiera" puts one on the clipboard, and its
- * tick is saved without leaving the place on the page.
+ * Values that are copied by hand to another system: "Kopiera" puts one on the clipboard, and its tick is
+ * saved without reloading the page.
  * @module carry
  */
 
-const FEEDBACK_MS = 2000; // milliseconds that a button says what it did
+const FEEDBACK_MS = 2000; // how long a button shows its result
 
 /** @param {HTMLElement} button @param {HTMLElement} status */
 async function copy(button, status) {
@@ -14,7 +14,7 @@ async function copy(button, status) {
     label.textContent = "Kopierat";
     status.textContent = `${button.dataset.copy} är kopierat.`;
   } catch {
-    // Without https, or without leave, there is no clipboard: the bare value is marked instead.
+    // The clipboard needs HTTPS and permission. Without them, select the raw value instead.
     const value = button.closest("li").querySelector(".carry-value");
     value.textContent = button.dataset.copy;
     getSelection().selectAllChildren(value);
@@ -24,7 +24,7 @@ async function copy(button, status) {
   setTimeout(() => { label.textContent = "Kopiera"; }, FEEDBACK_MS);
 }
 
-/** Whatever does not go as expected is sent the ordinary way, and the page says why. */
+/** Falls back to an ordinary submit on any unexpected result, so that the page shows the reason. */
 async function saveTick(/** @type {HTMLFormElement} */ form, /** @type {HTMLElement} */ page) {
   const row = form.closest("li");
   const pressedStateOf = (/** @type {Element | null} */ element) => element?.querySelector("[aria-pressed]")?.getAttribute("aria-pressed");

@@ -1,16 +1,16 @@
 /**
- * Cells copied from a spreadsheet or a table in Word, spread over the rows and fields of a list from the
- * field that they are pasted in. In a budget amounts go to the fields of amounts; headings and sums are
- * left out, since the page has its own. What was left out is said under the list.
+ * Spreads cells pasted from a spreadsheet or Word table over the rows and fields of a list, starting at
+ * the focused field. In a budget, amounts go to the amount fields; headings and sums are skipped, since
+ * the page has its own. A message below the list reports what was skipped.
  * @module cells
  */
 import { bodyOf, gridOf } from "./clipboard.js";
 import { clearChoices, findChoice, mapColumnsToFields, selectChoice } from "./fits.js";
 import { classifyRows, isSumColumn, mapBudgetColumns, namePeriods, NUMBER, pivotByPhase, ZERO_AMOUNT } from "./ledger.js";
 
-const LIST_LABEL = /^(?:[•·▪o*–-]|\(?(?:\d{1,2}|[a-z])[.)])$/; // what a point begins with, before its tab
+const LIST_LABEL = /^(?:[•·▪o*–-]|\(?(?:\d{1,2}|[a-z])[.)])$/; // a list item's label, before its tab
 const FIELDS = "input[name]:not([type=hidden], [type=radio], [type=checkbox]), textarea";
-const MULTILINE_CELL = /(^|[\t\n])"((?:[^"]|"")*\n(?:[^"]|"")*)"(?=[\t\n]|$)/g; // a cell with lines of its own
+const MULTILINE_CELL = /(^|[\t\n])"((?:[^"]|"")*\n(?:[^"]|"")*)"(?=[\t\n]|$)/g; // a quoted cell that contains line breaks
 
 /**
  * @param {string} text as a spreadsheet copies it
@@ -31,7 +31,7 @@ function parseTabSeparated(text) {
 const isTable = (rows) => rows.every((row) => row.length > 1 && !LIST_LABEL.test(row[0]));
 
 /**
- * Reads the clipboard: Word tells where a cell with several paragraphs ends in its HTML alone.
+ * Reads the clipboard's rows. Only Word's HTML shows where a cell with several paragraphs ends.
  * @param {DataTransfer} clipboardData
  */
 function readClipboardRows(clipboardData) {
@@ -96,7 +96,9 @@ export function start(editor) {
         + `Lägg till ${missingCount === 1 ? "en period" : `${missingCount} perioder`} och klistra in igen.`;
       return;
     }
-    const { heading, wanted: dataRows, sums, takes: targets } = isBudget ? planBudgetPaste(phased?.rows ?? rows, targetFields, isChoice) : planListPaste(rows, targetFields, isChoice);
+    const { heading, wanted: dataRows, sums, takes: targets } = isBudget
+      ? planBudgetPaste(phased?.rows ?? rows, targetFields, isChoice)
+      : planListPaste(rows, targetFields, isChoice);
     if (!targets.some((target) => target !== undefined)) return; // ordinary text
     event.preventDefault();
 
@@ -110,7 +112,7 @@ export function start(editor) {
         const text = cells.filter((cell, columnIndex) => cell && target !== undefined && targets[columnIndex] === target).join(", ");
         if (text) fields[target].value = text.replace(ZERO_AMOUNT, "");
       });
-      if (previousName && nameField.value !== previousName) clearChoices(row); // the choice was about what stood here before
+      if (previousName && nameField.value !== previousName) clearChoices(row); // the choice belonged to the row's previous content
       const chosen = selectChoice(row, [...cells, part].filter(Boolean));
       return cells.filter((cell, columnIndex) => cell && cell !== chosen && targets[columnIndex] === undefined && !isSumColumn(heading, columnIndex));
     });

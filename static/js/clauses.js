@@ -1,7 +1,7 @@
 /**
- * Rows of a form (att-satser, goals, costs): add, remove and move without a round trip; Alt+Up and
- * Alt+Down move the row that is written in. The names and ids stay numbered from 0, as the server
- * reads them. data-word says what a row is, in the plural when it is read out.
+ * Adds, removes and moves the rows of a form (att-satser, goals, costs) without a round trip. Alt+Up and
+ * Alt+Down move the focused row. Names and ids stay numbered from 0, as the server expects. data-word is
+ * the plural noun for the rows in screen reader announcements.
  * @module clauses
  */
 import { start as grow } from "./grow.js";
@@ -16,7 +16,7 @@ const CHOICE_TYPES = ["radio", "checkbox"];
  */
 function renumber(list, name) {
   const rows = [...list.children];
-  const checkedInputs = list.querySelectorAll("input:checked"); // for a moment two rows share a name, and one choice
+  const checkedInputs = list.querySelectorAll("input:checked"); // two rows briefly share a name, which unchecks one
   rows.forEach((row, index) => {
     for (const element of row.querySelectorAll("[name], [id], [for], [aria-describedby], [aria-labelledby]")) {
       for (const attribute of ["name", "id", "for", "aria-describedby", "aria-labelledby"]) {
@@ -70,7 +70,7 @@ export function start(editor) {
   const announceChange = (/** @type {string} */ message) => {
     renumber(list, name);
     announcer.textContent = message;
-    list.dispatchEvent(new Event("input", { bubbles: true })); // autosave notices
+    list.dispatchEvent(new Event("input", { bubbles: true })); // triggers autosave
   };
   const actions = {
     up: (row) => row.previousElementSibling?.before(row),
@@ -101,7 +101,7 @@ export function start(editor) {
       announceChange("Borttagen. Ingen att-sats.");
       list.querySelector(FIELDS).focus();
     } else if ("add" in button.dataset && list.lastElementChild) {
-      event.preventDefault(); // with no row to copy the server makes the first
+      event.preventDefault(); // with no row to copy, the server creates the first
       const added = cloneEmptyRow(list.lastElementChild);
       list.append(added);
       added.querySelectorAll("textarea").forEach(grow);

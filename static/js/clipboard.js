@@ -1,15 +1,15 @@
 /**
- * What other programs put on the clipboard as HTML: read, never shown, loaded or run.
+ * Parses HTML that other programs put on the clipboard, without rendering, loading or running any of it.
  * @module clipboard
  */
 
 const IGNORED_TAGS = "script, title, meta, link, xml, template, noscript";
-const QUOTED_CELL = /(^|[\t\n])"((?:[^"\t]|"")*)"(?=[\t\n]|$)/g; // as a spreadsheet copies one with several lines
+const QUOTED_CELL = /(^|[\t\n])"((?:[^"\t]|"")*)"(?=[\t\n]|$)/g; // how a spreadsheet copies a multi-line cell
 
 /**
  * @param {string} html
- * @param {{keepDeleted?: boolean}} options Word sends along what was struck out
- * @returns {HTMLElement} its body, with styles as data-look: so the content security policy lets them be
+ * @param {{keepDeleted?: boolean}} options Word includes deleted text
+ * @returns {HTMLElement} its body, with style attributes renamed to data-look, which the CSP does not block
  */
 export function bodyOf(html, { keepDeleted = false } = {}) {
   const unstyledHtml = html.replace(/<style[\s\S]*?<\/style>/gi, "")
@@ -24,13 +24,13 @@ export function bodyOf(html, { keepDeleted = false } = {}) {
  * @param {HTMLTableElement} table
  * @param {(cell: Element) => T} readCell
  * @param {T} empty
- * @returns {T[][]} rows of cells, each in its column also below and beside merged ones
+ * @returns {T[][]} rows of cells, with merged cells padded so that the columns line up
  */
 export function gridOf(table, readCell, empty) {
   const rows = [...table.rows];
   const grid = rows.map(() => /** @type {T[]} */ ([]));
   grid.forEach((line, rowIndex) => [...rows[rowIndex].cells].forEach((cell) => {
-    const firstFree = line.findIndex((slot) => slot === undefined); // beside a cell from a row above
+    const firstFree = line.findIndex((slot) => slot === undefined); // skips cells that span down from a row above
     const column = firstFree < 0 ? line.length : firstFree;
     grid.slice(rowIndex, rowIndex + (cell.rowSpan || 1)).forEach((spannedLine) => { for (let n = 0; n < cell.colSpan; n += 1) spannedLine[column + n] = empty; });
     line[column] = readCell(cell);

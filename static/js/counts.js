@@ -1,12 +1,12 @@
 /**
- * Numbers copied from a spreadsheet, spread over a table of fields from the one that they are pasted
- * in. A row that begins with the heading of one of the table's rows goes to that row.
+ * Spreads numbers pasted from a spreadsheet over a table of fields, starting at the focused field. A
+ * pasted row that begins with one of the table's row headings goes to that row.
  * @module counts
  */
 
 const STARTS_WITH_LETTER = /^\p{L}/u;
 const YEAR = /^\D*(20\d\d)\D*$/;
-const ZERO_AMOUNT = /^[-–]\s*kr$/; // as Excel shows 0 kr in its format for accounts
+const ZERO_AMOUNT = /^[-–]\s*kr$/; // how Excel's accounting format shows 0 kr
 const normalize = (/** @type {string} */ text) => text.trim().toLowerCase().replace(/\s+/g, " ");
 
 /** @param {HTMLTableElement} table */
@@ -14,7 +14,7 @@ export function start(table) {
   const rows = [...table.rows].filter((row) => row.querySelector("input"));
   const fieldsOf = (/** @type {Element | undefined} */ row) => [...(row?.querySelectorAll("input") ?? [])];
   const nameOf = (/** @type {HTMLTableRowElement} */ row) => normalize(row.cells[0].firstChild.textContent);
-  /** A cost without its year is of the year that is pasted in. */
+  /** A cost name without a year refers to the year of the row where the paste starts. */
   const findRowByName = (/** @type {string} */ name, /** @type {number} */ startRow) => rows.find(
     (row) => [normalize(name), normalize(name) + (/ \d{4}$/.exec(nameOf(rows[startRow])) ?? "")].includes(nameOf(row)));
   const status = document.createElement("p");
@@ -42,7 +42,7 @@ export function start(table) {
       if (!row) return [cells.join(" ").trim()];
       return cells.filter((cell, index) => {
         if (hasRowName && index === 0) return false;
-        // By heading where there is one: another table may have men first, or a sum as its third column.
+        // Match by heading if there is one: the source may have men first, or a sum as its third column.
         const usesHeading = heading && cells.length - Number(hasRowName) > 1;
         const target = usesHeading
           ? row.cells[1 + columns.findIndex((column) => heading[index] && column.startsWith(normalize(heading[index])))].querySelector("input")

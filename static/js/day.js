@@ -1,6 +1,6 @@
 /**
- * The browser's own calendar beside a date that is typed as text. A native field alone sends nothing
- * when it is half filled, and takes no pasted date.
+ * Adds the browser's date picker to a text field. A native date field submits nothing when half filled,
+ * and does not accept a pasted date.
  * @module day
  */
 
@@ -16,13 +16,13 @@ export function start(group) {
   calendar.setAttribute("aria-hidden", "true");
   group.append(calendar);
   button.addEventListener("click", () => {
-    calendar.value = input.value; // nothing is chosen when it is written in another way
+    calendar.value = input.value; // no date is preselected if the text has another format
     calendar.showPicker();
   });
   calendar.addEventListener("change", () => {
     if (!calendar.value) return;
     input.value = calendar.value;
-    input.dispatchEvent(new Event("input", { bubbles: true })); // autosave notices
+    input.dispatchEvent(new Event("input", { bubbles: true })); // triggers autosave
     input.dispatchEvent(new Event("change", { bubbles: true }));
     input.focus();
   });

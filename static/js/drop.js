@@ -1,10 +1,10 @@
 /**
- * A form with one file: it is sent when the file is dropped anywhere on the page, and a file that is
- * too large is refused before it is sent. Without this the file is chosen and sent by the button.
+ * Submits a single-file form when a file is dropped anywhere on the page, and rejects an oversized file
+ * before upload. Without JavaScript the user chooses the file and presses the button.
  * @module drop
  */
 
-/** @param {HTMLElement} container around the form; data-drop is the most bytes, data-too-large the words */
+/** @param {HTMLElement} container around the form; data-drop is the limit in bytes, data-too-large the error message */
 export const start = (container) => {
   const form = container.querySelector("form");
   const input = form.querySelector("input[type=file]");

@@ -1,6 +1,6 @@
 /**
- * Puts the field that is chosen in a list, such as {{resultat}}, where one last wrote in a text.
- * The text names the list's box in data-fields; the box holds a select and a button.
+ * Inserts the selected placeholder, such as {{resultat}}, at the caret of a text. The textarea's
+ * data-fields is the id of a box with a select and a button.
  * @module fields
  */
 
@@ -18,6 +18,6 @@ export function start(textarea) {
     textarea.dispatchEvent(new Event("input", { bubbles: true }));
   };
   if (document.activeElement !== textarea) textarea.setSelectionRange(textarea.value.length, textarea.value.length);
-  select.addEventListener("input", (event) => event.stopPropagation()); // choosing writes nothing
+  select.addEventListener("input", (event) => event.stopPropagation()); // choosing a placeholder is not an edit
   box.querySelector("button").addEventListener("click", insert);
 }

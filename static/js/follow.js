@@ -1,13 +1,13 @@
 /**
- * Shows how far long work has come: asks for the same page again and takes its part from it.
- * Without it, a link does the same.
+ * Shows the progress of a long job by polling the page and copying its status. Without JavaScript, a link
+ * reloads the page.
  * @module follow
  */
-const POLL_MS = 2000; // milliseconds
+const POLL_MS = 2000; // between polls
 
 /**
- * @param {HTMLElement} container with data-follow, the address of the page it stands on, and inside it the
- *   live region that tells how far it has come
+ * @param {HTMLElement} container with data-follow, the URL of its page; it contains the
+ *   live region that reports the progress
  */
 export const start = (container) => {
   const status = container.querySelector("[aria-live]");
@@ -24,7 +24,7 @@ export const start = (container) => {
         status.replaceChildren(...Array.from(freshStatus.children, (child) => document.importNode(child, true)));
       }
     } catch {
-      // The network is away for a while; the next time may do better.
+      // A network error may be temporary, so keep polling.
     }
     window.setTimeout(poll, POLL_MS);
   };

@@ -1,6 +1,6 @@
 /**
- * Removes the local copies of unsaved text: all of them when someone logs out of a shared computer,
- * one's own of one page or thing when it has been settled which of two texts holds.
+ * Deletes local drafts: all of them on logout, since the computer may be shared, and the user's drafts of
+ * one page or record when a conflict between two texts has been resolved.
  * @module forget
  */
 import { prefixOf } from "./kept.js";
@@ -9,7 +9,7 @@ import { prefixOf } from "./kept.js";
 export function start(element) {
   const prefix = prefixOf(element.dataset.forget);
   element.addEventListener(element instanceof HTMLFormElement ? "submit" : "click", () => {
-    // What is still in the fields is not to be kept anew while the page goes away.
+    // Stops the text still in the fields from being stored again while the page unloads.
     document.documentElement.dataset.forgotten = "";
     for (const key of Object.keys(localStorage)) {
       if (key.startsWith(prefix)) localStorage.removeItem(key);

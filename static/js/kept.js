@@ -1,30 +1,30 @@
 /**
- * The copy of a form's texts that stays on the device until the server has answered, and the offer
- * to bring it back when the page is opened again. Copies are kept for each person: whoever logs in
- * next on the same device meets none but her or his own.
+ * Stores a draft of a form's texts on the device until the server has responded, and offers to restore it
+ * when the page is reopened. Drafts are stored per person, so the next user of the device sees only their
+ * own.
  * @module kept
  */
 import { restore, TECHNICAL_FIELDS } from "./restoring.js";
 import { setSaveStatus } from "./saying.js";
 import { describeLook } from "./words.js";
 
-/** @typedef {{saved: string, version?: string, seen?: string, to?: string, fields: [string, string][]}} Copy */
+/** @typedef {{saved: string, version?: string, seen?: string, to?: string, fields: [string, string][]}} Draft */
 
 /**
- * The beginning of the names of the copies of a page or thing; of every copy when none is named.
+ * Returns the storage key prefix for the drafts of a page or record, or for all drafts if none is given.
  * @param {string} [subject]
  */
 export const prefixOf = (subject) => (subject ? `klubba:${document.body.dataset.person ?? ""}:${subject}` : "klubba:");
 
 /**
- * The name of a form's copy: what the form itself says, since one § is written on several pages.
+ * Returns the storage key of a form's draft. The form may name it, since one § is edited on several pages.
  * @param {HTMLFormElement} form
  */
 const keyOf = (form) => prefixOf(form.elements.copy?.value ?? `${new URL(form.action).pathname}:${form.id}`);
 
 /**
- * The names of a form's copies: those that somebody has been asked about have their time in the name,
- * so that what is written meanwhile does not take their place.
+ * Returns the keys of all a form's drafts. A draft that has been offered has its time in the key, so that
+ * newer typing does not overwrite it.
  * @param {HTMLFormElement} form
  */
 const keysOf = (form) => Object.keys(localStorage)
@@ -45,12 +45,12 @@ function readTextFields(form) {
   return [...new FormData(form)].filter(([name, value]) => typeof value === "string" && !TECHNICAL_FIELDS.has(name));
 }
 
-/** What cannot be seen; the server drops it. */
+/** The server strips these. */
 const INVISIBLE_CHARACTERS = /[\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2064\ufeff]/g;
 
 /**
- * The texts as the server would keep them: composed letters, no empty fields, and nothing that differs
- * in spaces, line breaks and signs that cannot be seen only.
+ * Normalizes texts for comparison, as the server would store them: NFC, no empty fields, and no
+ * differences in whitespace or invisible characters.
  * @param {[string, string][]} fields
  */
 const normalizeFields = (fields) => JSON.stringify(
@@ -60,7 +60,7 @@ const normalizeFields = (fields) => JSON.stringify(
 );
 
 /**
- * Keeps a copy of what is written, with the version that it builds on.
+ * Stores a draft of the form, with the version that it is based on.
  * @param {HTMLFormElement} form
  */
 export function saveDraft(form) {
@@ -73,40 +73,40 @@ export function saveDraft(form) {
 }
 
 /**
- * Says whether somebody wrote in the form before its script had come.
+ * Returns whether the user typed in the form before this script loaded.
  * @param {HTMLFormElement} form
  */
 export const hasEarlyInput = (form) => [...form.elements].some((field) => (field instanceof HTMLTextAreaElement
   ? field.value !== field.defaultValue
   : field.type === "text" && field.value !== field.defaultValue));
 
-/** @param {string} [version] its number comes first, then may come marks of the fields */
+/** @param {string} [version] a number, optionally followed by marks for the fields */
 const versionNumberOf = (version) => version?.split(" ")[0];
 
 /**
- * Puts a copy back that nobody has written over since; asks about any other that differs.
+ * Restores a draft whose version is still current, and offers any other draft that differs from the form.
  * @param {HTMLFormElement} form
  */
 export function recoverDrafts(form) {
   for (const key of keysOf(form)) {
-    /** @type {Copy | null} */
+    /** @type {Draft | null} */
     const draft = JSON.parse(localStorage.getItem(key));
     const isSame = normalizeFields(draft.fields) === normalizeFields(readTextFields(form));
     const isCurrentVersion = form.elements.copy && versionNumberOf(draft.version) === versionNumberOf(form.elements.version?.value);
     if (isSame || !isCurrentVersion || key !== keyOf(form)) localStorage.removeItem(key);
     if (isSame) continue;
     const details = form.closest("details");
-    if (details) details.open = true; // what comes back is seen
+    if (details) details.open = true; // so that the restored text is visible
     if (isCurrentVersion) restore(form, draft.fields);
     else offerDraft(form, draft);
   }
 }
 
 /**
- * Asks whether a copy is to come back. It comes with the version that it was written on, so that
- * what somebody else has written meanwhile is shown beside it.
+ * Asks whether to restore a draft. Its version is restored with it, so that someone else's later changes
+ * are shown beside it as a conflict.
  * @param {HTMLFormElement} form
- * @param {Copy} draft
+ * @param {Draft} draft
  */
 function offerDraft(form, draft) {
   const savedAt = new Date(draft.saved).toLocaleString("sv-SE", { dateStyle: "medium", timeStyle: "short" });

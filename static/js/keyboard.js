@@ -1,10 +1,10 @@
 /**
- * From § to § by keyboard: Ctrl+Enter or Alt+Down to the next, Alt+Up to the one before.
+ * Keyboard navigation between §§: Ctrl+Enter or Alt+Down for the next, Alt+Up for the previous.
  * @module keyboard
  */
 
 /**
- * Goes where a link or button of the page goes.
+ * Clicks the link or button that matches a selector.
  * @param {string} selector
  * @returns {boolean} whether there was one
  */

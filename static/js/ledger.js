@@ -1,20 +1,20 @@
 /**
- * What the rows and columns of a budget are when it comes from a spreadsheet: costs, or the sheet's own
- * headings, parts and sums.
+ * Classifies the rows and columns of a budget pasted from a spreadsheet as costs, or as the sheet's own
+ * headings, sections and sums.
  * @module ledger
  */
 
 export const NUMBER = /^[-−]?\d[\d\s\u00a0\u202f.,']*(?:[tm]?kr|sek|:-)?$/i;
 export const ZERO_AMOUNT = /^[-–−]\s*(?:kr)?$/; // how a sheet shows 0 kr
 const YEAR = /^(?:år )?(?:19|20)\d\d$/i;
-// A name only proposes that a row is a sum; the amounts decide.
+// A name only suggests that a row is a sum; the amounts decide.
 const SUM = /^(?:del|slut)?(?:summa|total)|^s:a\b|\b(?:summa|totalt?|s:a)[:.]?$/i;
 const PHASE = /^kostnader\b(?! för)/i;
-const CHOICE_HEADING = /slag|typ|form|kategori/i; // what is chosen in a list
+const CHOICE_HEADING = /slag|typ|form|kategori/i; // a column whose values are options in a list
 const NON_AMOUNT_HEADING = /konto|antal|nummer|\bnr\b|omfattning|procent|%|timmar|månader|pris/i;
 const PAYER_HEADING = /betal|finansi/i;
 const PAYER = /kommun|region|förbund|kassan|förmedling|förening|stiftelse|^egn?a |^själva?$|\bab$/i;
-const QUANTITY_LIMIT = 100; // and more is an amount, beside
+const QUANTITY_LIMIT = 100; // numbers below this are quantities, if the table also has a LARGE_AMOUNT
 const LARGE_AMOUNT = 1_000;
 
 const valueCellsOf = (/** @type {string[]} */ row) => row.slice(1).filter(Boolean);
@@ -23,7 +23,7 @@ const isHeading = (/** @type {string[]} */ row) => valueCellsOf(row).length > 0
   && valueCellsOf(row).every((cell) => YEAR.test(cell) || !(NUMBER.test(cell) || ZERO_AMOUNT.test(cell)));
 
 /**
- * Finds the costs, the part of the sheet that each stands in, and what the columns are called.
+ * Finds the cost rows, the section of the sheet that each is in, and the column headings.
  * @param {string[][]} rows
  * @returns {{heading: string[], wanted: {cells: string[], part: string}[], sums: string[]}}
  */
@@ -70,7 +70,7 @@ function addsUp(cells, others) {
 const parseAmount = (/** @type {string} */ cell) => Number((cell ?? "").replace(/[^\d,]/g, "").replace(",", ".")) || 0;
 
 /**
- * Calls the last column a sum when nothing else is said and it is the sum of those before.
+ * Labels the last column as a sum if it has no heading and equals the sum of the columns before it.
  * @param {string[][]} rows
  * @param {string[]} heading
  */
@@ -84,8 +84,9 @@ function labelSumColumn(rows, heading) {
 }
 
 /**
- * Turns a budget that is one long list, each phase with its sum above its costs, into a table with a column for
- * each phase. A sum can be chance, so a phase is also called "Kostnader …" or has a cost that another has too.
+ * Turns a budget that is one long list, each phase with its sum above its costs, into a table with a
+ * column per phase. A sum can match by chance, so a phase must also be named "Kostnader …" or share a cost
+ * with another.
  * @param {string[][]} rows
  * @returns {{periods: string[], rows: string[][], left: string[], sums: string[]} | null} left: amounts outside the phases
  */
@@ -119,11 +120,11 @@ export function pivotByPhase(rows) {
 }
 
 /**
- * Gives each phase a column: the one that is called so, or one without amounts. Empty ones that are over lose
- * their names, and go away when the budget is saved.
+ * Assigns each phase a column: the one with its name, or one without amounts. Leftover empty columns lose
+ * their names, and are removed when the budget is saved.
  * @param {HTMLFormElement} form
  * @param {string[]} periods
- * @returns {number} how many columns are lacking; nothing is changed then
+ * @returns {number} the number of missing columns; if any are missing, nothing is changed
  */
 export function namePeriods(form, periods) {
   const nameInputs = [...form.querySelectorAll("input[name^=periods-]")];
@@ -135,17 +136,17 @@ export function namePeriods(form, periods) {
   return 0;
 }
 
-/** The period that a field of amounts is for. */
+/** Returns the period that an amount field belongs to. */
 const periodOf = (/** @type {HTMLInputElement} */ field) => field.form.elements[`periods-${field.name.split("-").pop()}`]?.value;
 
 /**
- * Says for each column which field takes it. Words are what a cost is, its kind or who pays; amounts go to the
- * period that the column is called after, or else to fields of amounts in order. Sums, accounts, how many and
- * the price of each have none.
+ * Returns the field index for each column. Text is a cost's description, kind or payer. Amounts go to the
+ * period that the heading names, or else to the amount fields in order. Sums, accounts, quantities and
+ * unit prices are not mapped.
  * @param {string[][]} rows
  * @param {string[]} heading
  * @param {HTMLInputElement[]} fields of a row, from the one that was pasted in
- * @param {(cell: string) => boolean} isChoice says whether it is chosen in the row
+ * @param {(cell: string) => boolean} isChoice whether a cell matches one of the row's choices
  * @returns {(number | undefined)[]}
  */
 export function mapBudgetColumns(rows, heading, fields, isChoice) {
@@ -154,7 +155,8 @@ export function mapBudgetColumns(rows, heading, fields, isChoice) {
   const isTextColumn = (/** @type {number} */ index) => (index === 0 && cells[index].every((cell) => YEAR.test(cell)))
     || !(cells[index].some((cell) => NUMBER.test(cell)) || cells[index].every((cell) => ZERO_AMOUNT.test(cell)));
   const textColumns = usedColumns.filter(isTextColumn);
-  const amounts = selectCostColumns(rows, usedColumns.filter((index) => !isTextColumn(index) && !(index < textColumns[0]) && !NON_AMOUNT_HEADING.test(heading[index] ?? "")));
+  const amounts = selectCostColumns(rows, usedColumns.filter((index) => !isTextColumn(index)
+    && !(index < textColumns[0]) && !NON_AMOUNT_HEADING.test(heading[index] ?? "")));
 
   const targets = Array(cells.length).fill(undefined);
   const nameColumns = textColumns.filter((index) => !CHOICE_HEADING.test(heading[index] ?? ""));
@@ -163,8 +165,9 @@ export function mapBudgetColumns(rows, heading, fields, isChoice) {
   if (payerField > 0 && payerColumn) targets[payerColumn] = payerField;
   const descriptionColumns = nameColumns.filter((index) => targets[index] === undefined);
   const freeTextColumns = descriptionColumns.filter((index) => !cells[index].every(isChoice));
-  // What a cost is may stand in several columns: "Handledare", "80 %".
-  if (!fields[0].matches(".budget-amount")) (freeTextColumns.length ? freeTextColumns : descriptionColumns).slice(0, payerField > 0 ? undefined : 1).forEach((index) => { targets[index] = 0; });
+  // A cost's description may span several columns: "Handledare", "80 %".
+  if (!fields[0].matches(".budget-amount"))
+    (freeTextColumns.length ? freeTextColumns : descriptionColumns).slice(0, payerField > 0 ? undefined : 1).forEach((index) => { targets[index] = 0; });
 
   const amountFields = fields.flatMap((field, index) => (field.matches(".budget-amount") ? [index] : []));
   const periodTargets = heading.map((cell) => amountFields.find((index) => cell && periodOf(fields[index]) === cell.replace(/^år /i, "")));
@@ -174,9 +177,9 @@ export function mapBudgetColumns(rows, heading, fields, isChoice) {
 }
 
 /**
- * Leaves out how many, and the price of each.
+ * Excludes the columns of quantities and unit prices.
  * @param {string[][]} rows
- * @param {number[]} numberColumns of numbers
+ * @param {number[]} numberColumns
  */
 function selectCostColumns(rows, numberColumns) {
   const hasLargeAmounts = rows.some((row) => numberColumns.some((index) => parseAmount(row[index]) >= LARGE_AMOUNT));

@@ -1,5 +1,5 @@
 /**
- * ProseMirror. The server answers for prosemirror.js, which is not in the repository (ADR 56).
+ * Re-exports ProseMirror. The server provides prosemirror.js, which is not in the repository (ADR 56).
  * @module library
  */
 import { pm } from "./prosemirror.js";

@@ -7,17 +7,17 @@ import { deleteStaleCaches } from "./tidy.js";
 
 document.documentElement.classList.remove("no-js");
 
-// Where a row of tabs slides, the present one is put in the middle.
+// Centre the current tab in a scrolling tab row.
 for (const tab of document.querySelectorAll(":is(.site-places, .section-nav) [aria-current]")) {
   const { left, width } = tab.getBoundingClientRect();
   tab.closest("ul")?.scrollBy(left - (window.innerWidth - width) / 2, 0);
 }
 
-// The mark tells tests that nothing more will come alive on the page.
+// The class tells tests that all modules have started.
 enliven(document).finally(() => document.documentElement.classList.add("js-ready"));
-deleteStaleCaches().catch(() => {}); // a browser that hides what it keeps keeps nothing
+deleteStaleCaches().catch(() => {}); // a browser that blocks storage has nothing to clean up
 
-// Notes that were written without network go as soon as any page is open with it.
+// Notes written offline are sent as soon as any page is opened online.
 const sendUnsentDrafts = async () => {
   const hasUnsent = Object.values(localStorage).some((draft) => draft.includes('"to":'));
   if (hasUnsent || document.querySelector("[data-anywhere]")) await (await import("./unsent.js")).send();

@@ -1,5 +1,5 @@
 /**
- * On a shared tablet, going back must not show what the person before has answered.
+ * On a shared tablet, the Back button must not show the previous person's answers.
  * @module next-person
  */
 window.addEventListener("pageshow", (event) => {

@@ -1,10 +1,10 @@
 /**
- * Reads the labels of pasted lists. 1., a) and bullets become points; any other label stays as words,
+ * Reads the labels of pasted lists. 1., a) and bullets become list items; any other label stays as text,
  * since the text may refer to it.
  * @module office-lists
  */
 
-/** @typedef {{attrs: object} | {label: string}} ListItem the attributes of a point, or words to begin with */
+/** @typedef {{attrs: object} | {label: string}} ListItem the attributes of a list item, or text to prefix */
 
 const ROMAN = Object.entries({ m: 1000, cm: 900, d: 500, cd: 400, c: 100, xc: 90, l: 50, xl: 40, x: 10, ix: 9, v: 5, iv: 4, i: 1 });
 const TYPES = { decimal: "1", "lower-alpha": "a", "lower-latin": "a", "upper-alpha": "A", "upper-latin": "A", "lower-roman": "i", "upper-roman": "I" };
@@ -32,7 +32,7 @@ function readLabel(label, level) {
 }
 
 /**
- * Reads a paragraph of Word or Outlook that tells its level in a style, and takes its label out of it.
+ * Reads a Word or Outlook paragraph whose style gives its list level, and removes its label.
  * @param {Element} paragraph
  * @param {(element: Element) => string} styleOf
  * @returns {ListItem | null}
@@ -61,7 +61,7 @@ export function createListReader(html, styleOf) {
     const list = item.parentElement;
     let depth = 0;
     for (let outer = list.parentElement?.closest("ul, ol"); outer; outer = outer.parentElement?.closest("ul, ol")) depth += 1;
-    const level = item.dataset.ariaLevel ? Math.max(0, item.dataset.ariaLevel - 1) || 0 : depth; // Word for the web nests nothing
+    const level = item.dataset.ariaLevel ? Math.max(0, item.dataset.ariaLevel - 1) || 0 : depth; // Word for the web does not nest lists
     if (!list.matches("ol")) return readLabel("", level);
     const number = item.value || (lastNumbers.get(list) ?? list.start - 1) + 1;
     lastNumbers.set(list, number);

@@ -1,5 +1,5 @@
 /**
- * Takes away from clipboard HTML what Word, Excel or Outlook would not print, and says what that was.
+ * Removes from clipboard HTML what Word, Excel or Outlook would not print, and reports what was removed.
  * @module office-printed
  */
 
@@ -12,8 +12,8 @@ const PICTURES = "img, svg, canvas, video, object, embed, v\\:imagedata";
 const [MAX_QUOTES, MAX_QUOTE_LENGTH] = [3, 40];
 
 /**
- * Returns a function that gives an element's style: its classes' rules, then its own. Excel and Word's
- * character styles tell the look only by class.
+ * Returns a function that gives an element's style: its classes' rules, then its own. Excel, and Word's
+ * character styles, set formatting only by class.
  * @param {string} html
  * @returns {(element: Element) => string}
  */
@@ -58,14 +58,14 @@ function markHiddenColumns(table, styleOf) {
   });
 }
 
-/** In these fonts Word stores a sign as the letter that has its place. */
+/** In these fonts Word stores a symbol as the letter with the same character code. */
 const SYMBOL_FONTS = {
   symbol: { "£": "≤", "³": "≥", "¹": "≠", "»": "≈", "´": "×", "¸": "÷", "®": "→", "¬": "←", "-": "−", "·": "•", m: "µ", S: "Σ", D: "Δ" },
   wingdings: { "à": "→", "è": "→", "ß": "←", "ç": "←", "á": "↑", "â": "↓", "ü": "✓", "û": "✗", J: "☺", L: "☹" },
 };
 
 /**
- * @param {Element} element is given the signs that its font shows
+ * @param {Element} element its text is replaced by the symbols that its font shows
  * @param {(element: Element) => string} styleOf
  * @returns {boolean} whether one was unknown, and left out
  */
@@ -81,9 +81,9 @@ function translateSymbols(element, styleOf) {
 }
 
 /**
- * @param {HTMLElement} body is changed
+ * @param {HTMLElement} body modified in place
  * @param {(element: Element) => string} styleOf
- * @returns {string} a sentence on what was left out, or nothing
+ * @returns {string} a message that lists what was removed, or ""
  */
 export function removeUnprinted(body, styleOf) {
   const removedKinds = new Set();
@@ -112,11 +112,11 @@ export function removeUnprinted(body, styleOf) {
       if (!isUnprinted(node)) {
         visit(node);
         if (translateSymbols(node, styleOf)) removedKinds.add("symboler");
-      } else if (node.matches("tr")) { // it stays for the sake of merged cells, which count their rows
+      } else if (node.matches("tr")) { // kept, because the rowspan of merged cells counts it
         node.hidden = true;
         for (const cell of node.cells) cell.replaceChildren();
       } else if (node.matches("td, th") || (node.matches("li") && !node.hidden && !HIDDEN_STYLE.test(styleOf(node)))) {
-        node.replaceChildren(); // the columns and the numbers stay
+        node.replaceChildren(); // preserves the columns and the numbering
       } else node.remove();
     }
   }

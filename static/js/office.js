@@ -29,7 +29,7 @@ function readFormat(element, style, outer) {
   };
 }
 
-/** Raised digits become such letters, so that 45¹ is not 451. @param {string} text @param {string} script */
+/** Uses Unicode superscripts and subscripts, so that 45¹ does not become 451. @param {string} text @param {string} script */
 function applyScript(text, script) {
   const [plain, shifted] = SCRIPTS[script];
   return text.replace(/\[(\d+)\]/g, "$1").replace(/./g, (letter) => shifted[plain.indexOf(letter)] ?? letter);
@@ -47,7 +47,11 @@ function trimRuns(runs) {
   return trimmed;
 }
 
-/** A cell holds one line. Numbers that stood apart get a semicolon, or 100 and 200 would read 100 200. @param {Node[]} blocks @returns {Node} */
+/**
+ * Joins blocks into a cell's single line. Adjacent numbers get a semicolon, or 100 and 200 would read 100 200.
+ * @param {Node[]} blocks
+ * @returns {Node}
+ */
 export function joinBlocks(blocks) {
   const runsOf = (node) => (node.text ? [node] : [
     { type: "text", text: "\t" }, { type: "text", text: node.type === "point" ? formatLabel(node.attrs) : "" }, ...(node.content ?? []).flatMap(runsOf)]);
@@ -89,7 +93,7 @@ export function readOffice(html) {
   function readBlocks(root, rootFormat) {
     const blocks = [];
     let runs = [];
-    let item = null; // the list item whose first line has not come yet
+    let item = null; // the list item that is waiting for its first line
     let headingDepth = 0;
 
     function endLine() {
@@ -144,5 +148,5 @@ export function readOffice(html) {
   return { blocks: readBlocks(body, {}), message };
 }
 
-/** Heads and headings are bold by their style. @param {Node} run */
+/** Header rows and headings are already bold by their style. @param {Node} run */
 const withoutBold = (run) => ({ ...run, marks: run.marks?.filter(({ type }) => type !== "bold") });

@@ -1,11 +1,10 @@
 /**
- * Has the papers of the page kept on the device, so that they can be read without network, and says
- * how far that has come. The keeping itself is done by papers-worker.js.
+ * Asks papers-worker.js to cache the page's papers for offline reading, and shows the progress.
  * @module offline
  */
 const OFFLINE_MESSAGE = "Ingen kontakt. Du läser det som är sparat på den här enheten, och dina anteckningar skickas när du öppnar Klubba med nät igen.";
 
-/** Everything of the page itself: style sheets, scripts, the symbol. */
+/** The page's own style sheets, scripts and icon. */
 const listAssetUrls = () => performance.getEntriesByType("resource")
   .map((entry) => new URL(entry.name))
   .filter((url) => url.origin === location.origin && url.pathname.startsWith("/static/"))
@@ -16,8 +15,8 @@ const listPaperUrls = () => [...document.querySelectorAll("[data-paper]")]
   .map((element) => element.getAttribute("href") ?? element.getAttribute("src") ?? "");
 
 /**
- * Asks the browser to keep the papers until they are taken away, and says whether it will. Safari
- * clears what a page has kept after seven days without a visit, unless the page is on the home screen.
+ * Requests persistent storage, and returns whether it can be relied on. Safari clears a site's storage
+ * after seven days without a visit, unless the site is on the home screen.
  */
 async function requestPersistence() {
   const isPersistent = await navigator.storage?.persist?.().catch(() => false) ?? false;
@@ -26,7 +25,7 @@ async function requestPersistence() {
 
 /**
  * @param {{done: number, all: number, failed: number}} state
- * @param {boolean} isRetained until the meeting is over
+ * @param {boolean} isRetained whether the cache will last until the meeting is over
  */
 function describeProgress({ done, all, failed }, isRetained) {
   if (done < all) return `Sparar handlingarna på den här enheten: ${done} av ${all}`;
@@ -36,7 +35,7 @@ function describeProgress({ done, all, failed }, isRetained) {
     + "för webbläsaren kan ta bort det som inte har använts på en vecka.";
 }
 
-/** @param {HTMLElement} status where it says how it goes */
+/** @param {HTMLElement} status shows the progress */
 export async function start(status) {
   if (!("serviceWorker" in navigator)) return;
   /** @type {{done: number, all: number, failed: number} | null} */
@@ -59,7 +58,7 @@ export async function start(status) {
     const { worker, scope, wayIn: fallbackWorker, home } = status.dataset;
     requestPersistence().then((isPersistent) => { isRetained ||= isPersistent; updateStatus(); }); // some browsers ask the reader first
     const registration = await navigator.serviceWorker.register(worker ?? "", { scope });
-    // When the last day has changed a new worker is on its way, and the old one would keep the old day.
+    // If the meeting's last day has changed, wait for the new worker: the old one would cache under the old day.
     const newWorker = registration.installing ?? registration.waiting;
     if (newWorker) {
       await new Promise((resolve) => newWorker.addEventListener("statechange", () => {
@@ -68,5 +67,5 @@ export async function start(status) {
     }
     registration.active?.postMessage({ parts: [...new Set(listAssetUrls())], papers: [...new Set(listPaperUrls())] });
     await navigator.serviceWorker.register(fallbackWorker ?? "", { scope: home });
-  } catch { /* without network the worker is there already; refused, the page is read with network */ }
+  } catch { /* offline, the worker is already registered; if refused, the page still works online */ }
 }

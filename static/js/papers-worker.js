@@ -1,30 +1,29 @@
 /**
- * Keeps the papers of one meeting on the device and gives them when there is no network (ADR 19).
- * It sees only the page of that meeting's papers and what that page fetches. What it keeps has the
- * reader's number in its name, and goes when somebody else reads, when the reader may no longer
- * read, when the reader logs out (tidy.js) and when the last day of the meeting has ended, which is
- * in the name too.
+ * Service worker that caches one meeting's papers and serves them offline (ADR 19). It sees only that
+ * meeting's papers page and the requests from it. The cache name contains the reader's id and the
+ * meeting's last day. The cache is deleted when someone else reads, when the reader loses access or logs
+ * out (tidy.js), and when the last day has ended.
  */
 const SCOPE = new URL(self.registration.scope).pathname;
 const LAST_DAY = new URLSearchParams(self.location.search).get("till") ?? /\d{4}-\d{2}-\d{2}/.exec(SCOPE)?.[0] ?? "";
 const CACHE_PREFIX = `klubba-las:${SCOPE}:`;
-const TIMEOUT_MS = 6000; // milliseconds; a net that is slower than that is taken for none
-const REFRESH_DELAY_MS = 300; // between something written and the page kept anew
+const TIMEOUT_MS = 6000; // a slower network counts as offline
+const REFRESH_DELAY_MS = 300; // from a save until the page is cached again
 const DENIED_STATUSES = new Set([401, 403, 404, 410]);
 
 self.addEventListener("install", () => self.skipWaiting());
 self.addEventListener("activate", (event) => event.waitUntil(self.clients.claim()));
 
-/** The meeting is over: nothing is kept or given any more. */
+/** After the meeting nothing is cached or served from the cache. */
 const isMeetingOver = () => new Date().toLocaleDateString("sv-SE", { timeZone: "Europe/Stockholm" }) > LAST_DAY;
 
-/** @param {string} [exceptName] the name of what stays */
+/** @param {string} [exceptName] a cache to keep */
 async function deleteCaches(exceptName) {
   const names = (await caches.keys()).filter((name) => name.startsWith(CACHE_PREFIX) && name !== exceptName);
   await Promise.all(names.map((name) => caches.delete(name)));
 }
 
-/** What is kept, of whoever read last. */
+/** Opens the most recent reader's cache, if there is one. */
 async function openCache() {
   if (isMeetingOver()) await deleteCaches();
   const name = (await caches.keys()).find((cacheName) => cacheName.startsWith(CACHE_PREFIX));
@@ -35,7 +34,7 @@ async function openCache() {
 const findCached = async (url) => (await openCache())?.match(url);
 
 /**
- * Keeps the page that the server has just given to its reader; says whether it may be kept.
+ * Caches the page for its reader, and returns whether that was allowed.
  * @param {Response} response
  */
 async function cachePage(response) {
@@ -50,7 +49,7 @@ async function cachePage(response) {
   return false;
 }
 
-/** The page itself: from the server, or as it was kept. @param {Request} request */
+/** Network first, then the cache. @param {Request} request */
 async function servePage(request) {
   try {
     const response = await fetch(request, { signal: AbortSignal.timeout(TIMEOUT_MS) });
@@ -61,10 +60,10 @@ async function servePage(request) {
   }
 }
 
-/** A paper: as it was kept, since its address names its content. @param {Request} request */
+/** Cache first, since a paper's URL identifies its content. @param {Request} request */
 const servePaper = async (request) => await findCached(request.url) ?? fetch(request);
 
-/** A style sheet or script: from the server, or as it was kept. @param {Request} request */
+/** Network first, then the cache. @param {Request} request */
 async function serveAsset(request) {
   try {
     return await fetch(request);
@@ -77,13 +76,13 @@ async function serveAsset(request) {
 let pendingRefresh = null;
 const wait = (/** @type {number} */ ms) => new Promise((resolve) => { setTimeout(resolve, ms); });
 const refetchPage = () => fetch(SCOPE, { credentials: "same-origin" }).then(cachePage).catch(() => {});
-/** Keeps the page anew, with what has just been written on it. */
+/** Caches the page again, so that it includes what was just saved. */
 const scheduleRefresh = () => {
   pendingRefresh ??= wait(REFRESH_DELAY_MS).then(() => { pendingRefresh = null; return refetchPage(); });
   return pendingRefresh;
 };
 
-/** Something written: to the server only. @param {FetchEvent} event */
+/** Posts always go to the server. @param {FetchEvent} event */
 async function forwardPost(event) {
   const response = await fetch(event.request);
   if (response.ok) event.waitUntil(scheduleRefresh());
@@ -103,8 +102,8 @@ self.addEventListener("fetch", (event) => {
 });
 
 /**
- * Fetches what is not kept yet, and drops papers that the page no longer links to.
- * @param {{parts: string[], papers: string[]}} wanted
+ * Fetches what is not cached yet, and deletes papers that the page no longer links to.
+ * @param {{parts: string[], papers: string[]}} urls
  * @param {(state: {done: number, all: number, failed: number}) => void} reportProgress
  */
 async function syncCache({ parts, papers }, reportProgress) {

@@ -1,6 +1,6 @@
 /**
- * Passkeys: asks the server what to ask, lets the browser ask the person, puts the answer in the
- * form's hidden field and sends the form. Without it, a code from an authenticator app does.
+ * Passkeys: fetches the WebAuthn options, prompts the user, puts the credential in a hidden field and
+ * submits the form. Without JavaScript, a code from an authenticator app is used instead.
  * @module passkey
  */
 
@@ -20,7 +20,7 @@ const encodeBase64Url = (buffer) =>
 /** @param {{id: string}[] | undefined} credentials */
 const decodeCredentials = (credentials) => (credentials ?? []).map((credential) => ({ ...credential, id: decodeBase64Url(credential.id) }));
 
-/** @param {any} options as the server wrote them */
+/** @param {any} options the server's JSON */
 function decodeOptions(options) {
   return {
     ...options,
@@ -48,9 +48,9 @@ function serializeCredential(credential) {
 }
 
 /**
- * @param {HTMLElement} group holds a button, and says by data-ask where to ask, by data-purpose and
- * data-bound what about, by data-field which hidden field takes the answer, by data-create that a
- * passkey is to be made
+ * @param {HTMLElement} group contains a button. data-ask is the URL of the options, data-purpose and
+ * data-bound say what they are for, data-field names the hidden field, and data-create means that a
+ * passkey is to be created
  */
 export function start(group) {
   const button = group.querySelector("button");

@@ -1,5 +1,5 @@
 /**
- * "Visa lösenordet": shows what is typed until pressed again or sent.
+ * "Visa lösenordet": reveals the password until the button is pressed again or the form is submitted.
  * @module password
  */
 

@@ -1,10 +1,10 @@
 /**
- * Sends a form that needs no decision, such as the one on the way back from an identity provider.
+ * Submits a form that needs no user input, such as the one on the return from an identity provider.
  * @module press
  */
 
 /** @param {HTMLFormElement} form */
 export function start(form) {
-  for (const button of form.querySelectorAll("button")) button.disabled = true; // it works once
-  HTMLFormElement.prototype.submit.call(form); // a kept field may be named "submit"
+  for (const button of form.querySelectorAll("button")) button.disabled = true; // the form is valid only once
+  HTMLFormElement.prototype.submit.call(form); // a forwarded field may be named "submit"
 }

@@ -1,6 +1,6 @@
 /**
- * The page of papers: the size of the text at once, the list that follows the page, printing with
- * one's own notes.
+ * The papers page: changes the text size without a reload, marks the current item in the contents list,
+ * and prints with the reader's own notes.
  * @module reading
  */
 import { saveBookmark } from "./bookmark.js";
@@ -24,7 +24,7 @@ function applyTextSize(reading, size) {
 
 /** @param {HTMLElement} reading */
 function startTextSizes(reading) {
-  // A page that was kept on the device may be older than the choice.
+  // A cached page may be older than the chosen size.
   const cookie = document.cookie.split("; ").find((part) => part.startsWith(`${COOKIE}=`));
   if (cookie) applyTextSize(reading, cookie.slice(COOKIE.length + 1));
   reading.querySelector("[data-sizes]")?.addEventListener("submit", (event) => {
@@ -37,7 +37,7 @@ function startTextSizes(reading) {
 }
 
 /**
- * Marks the item that is being read, in the list too, and keeps the place.
+ * Marks the item that is being read, in the contents list too, and bookmarks it.
  * @param {HTMLElement} reading
  */
 function trackCurrentItem(reading) {
@@ -64,7 +64,7 @@ function trackCurrentItem(reading) {
   const updateCurrentItem = () => {
     const atEnd = scrollY > 0 && scrollY + innerHeight >= document.documentElement.scrollHeight - 1;
     const above = items.filter((item) => top(item) < (atEnd ? innerHeight : innerHeight / 3));
-    // The item that one went to holds while its heading is seen, however short it is.
+    // A link's target stays current while its heading is visible, however short the item is.
     const item = above.find((candidate) => candidate.matches(":target") && top(candidate) >= 0) ?? above.at(-1) ?? items[0];
     if (item === current) return;
     current?.removeAttribute("data-current");

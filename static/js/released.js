@@ -1,10 +1,10 @@
 /**
- * Waits while a button is held down by the mouse. A page that moves in the meantime takes the button away
- * from under the pointer, and the click is lost.
+ * Waits while the mouse is held down on a button. If the layout shifted meanwhile, the button would move
+ * from under the pointer and the click would be lost.
  * @module released
  */
 
-const MAX_HOLD_MS = 2000; // a release outside the window is never told
+const MAX_HOLD_MS = 2000; // a release outside the window fires no event
 
 let release = () => {};
 /** @type {Promise<void>} */
@@ -21,7 +21,7 @@ for (const eventName of ["mouseup", "dragend"]) addEventListener(eventName, () =
 /**
  * @template T
  * @param {T | Promise<T>} [promise]
- * @returns {Promise<T>} the same, when no button is held
+ * @returns {Promise<T>} its value, once no button is held down
  */
 export async function afterMouseRelease(promise) {
   const value = await promise;

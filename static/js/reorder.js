@@ -1,7 +1,7 @@
 /**
- * Things in order: "Flytta upp" and "Flytta ned" without reloading, and dragging with the mouse.
- * The server gets order=<id>,<id>,… and moved=<id>, and answers 204, or 200 with what follows from it:
- * {"rows": {"<id>": {"number": "6", "note": "bilaga 2"}}}; anything else loads the page again.
+ * Reorders a list with "Flytta upp", "Flytta ned" or the mouse, without reloading. The server gets
+ * order=<id>,<id>,… and moved=<id>. It responds with 204, or with 200 and the new labels: {"rows":
+ * {"<id>": {"number": "6", "note": "bilaga 2"}}}. Any other status reloads the page.
  * @module reorder
  */
 

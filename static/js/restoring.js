@@ -1,13 +1,13 @@
 /**
- * Writes a copy of a form's texts back into the form, with as many rows as it had.
+ * Restores a draft into its form, with as many rows as the draft had.
  * @module restoring
  */
 
-/** Technical fields, whose present values hold. */
+/** Never stored in a draft or restored from one: their current values apply. */
 export const TECHNICAL_FIELDS = new Set(["csrf_token", "version", "seen", "do", "copy"]);
 
 /**
- * Gives the page as many rows (att-satser) as the copy has.
+ * Adds or removes rows (att-satser) to match the draft.
  * @param {HTMLFormElement} form
  * @param {[string, string][]} fields
  */
@@ -17,14 +17,14 @@ function fitRows(form, fields) {
     const indexes = fields.filter(([name]) => name.startsWith(prefix)).map(([name]) => parseInt(name.slice(prefix.length), 10));
     const rows = editor.querySelector("[data-rows]").children;
     const rowCount = Math.max(0, ...indexes) + 1;
-    // With no row to copy, and for the last one, the button would send the form.
+    // With no row to copy, or only one to remove, the button would submit the form.
     for (let missing = rowCount - rows.length; missing > 0 && rows.length > 0; missing -= 1) editor.querySelector("[data-add]").click();
     for (let surplus = rows.length - rowCount; surplus > 0; surplus -= 1) rows[rows.length - 1].querySelector("[data-act=remove]")?.click();
   }
 }
 
 /**
- * Writes the kept texts back where their fields still exist.
+ * Writes the draft's values into the fields that still exist.
  * @param {HTMLFormElement} form
  * @param {[string, string][]} fields
  */

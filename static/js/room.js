@@ -1,7 +1,7 @@
 /**
- * Meeting mode: goes between the §§ without loading the page, with the network and without. Every §
- * is fetched when the page has loaded; each saves itself, and the server is told which § the room is
- * at as soon as it can be reached.
+ * Meeting mode: moves between the §§ without page loads, online or offline. All §§ are fetched after the
+ * page loads. Each one autosaves, and the current § is reported to the server as soon as it can be
+ * reached.
  * @module room
  */
 import { enliven } from "./alive.js";
@@ -22,10 +22,10 @@ export function start(room) {
   const startedSheets = new WeakSet();
   const list = room.querySelector("[data-room-list]");
   const currentSheet = () => /** @type {HTMLElement} */ (room.querySelector("[data-room-sheet]"));
-  let unreportedId = ""; // the § that the server has not been told of
+  let unreportedId = ""; // the current §, until the server has received it
   let isReporting = false;
 
-  /** Says in the list which §§ the server lacks text of. */
+  /** Marks the §§ with unsaved text in the list. */
   function markUnsaved() {
     for (const [id, sheet] of sheets) {
       const note = list.querySelector(`[data-room-unsent="${id}"]`);
@@ -41,13 +41,13 @@ export function start(room) {
     enliven(sheet);
   }
 
-  /** Takes what the server gave. */
+  /** Applies the sheets and list rows from the server. */
   function applyUpdate({ sheets: htmlById = {}, rows = "" }) {
     for (const [id, html] of Object.entries(htmlById)) {
       const old = sheets.get(id);
       const sheet = old ? refreshSheet(old, parseSheet(html)) : parseSheet(html);
       sheets.set(id, sheet);
-      if (sheet.isConnected || hasDraft(formOf(sheet))) startSheet(sheet); // sends what was left here
+      if (sheet.isConnected || hasDraft(formOf(sheet))) startSheet(sheet); // sends any draft left on this device
     }
     if (rows) list.innerHTML = rows;
     markUnsaved();
@@ -69,7 +69,7 @@ export function start(room) {
     sheet.querySelector("h2").focus();
   }
 
-  /** Tells the server where the room is, until it has heard. */
+  /** Reports the current § to the server, and retries until that succeeds. */
   async function reportPosition() {
     if (!unreportedId || isReporting) return;
     const id = unreportedId;

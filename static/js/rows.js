@@ -3,15 +3,15 @@
  * the page. This module sends the same requests with fetch, one at a time and after autosave, and
  * swaps in the page that comes back.
  *
- * - Handled are links to the same path, links within `[data-swap]`, and every POST form;
+ * - It handles links to the same path, links within `[data-swap]`, and every POST form;
  *   `data-leaves` opts out. A field with `data-submits` sends its form when it changes, with its
  *   own value as `changed`.
  * - The children of a `[data-region]` are replaced. A child whose id comes back stays in place if it
- *   is a region itself, has `data-keep` (its form is emptied when sent), or is being written in.
+ *   is a region itself, has `data-keep` (its form is emptied when sent), or is being edited.
  *   Within one that stays, only the parts with an id and `data-renewed` are replaced.
  * - Focus goes to the row that `data-then` on the button or form names, or the link's anchor ("oppen" is
  *   the open row): to its `[data-focus]` if it has one. Otherwise it stays where it was.
- * - Whoever leaves a text field by a key goes on writing in the open row's running text.
+ * - After leaving a text field by keyboard, typing continues in the open row's running text.
  * @module rows
  */
 import { enliven } from "./alive.js";
@@ -29,7 +29,7 @@ const isBeingEdited = (element) => element.contains(document.activeElement)
   && document.activeElement.closest("form[data-unsaved]") !== null;
 
 /**
- * Makes a region's children those of the server's, without moving the ones that stay.
+ * Replaces a region's children with the server's, without moving the ones that stay.
  * @param {Element} region
  * @param {Element} fresh
  * @param {(element: Element) => boolean} shouldStay
@@ -99,7 +99,7 @@ export function start(page) {
   let earlyTyping = null;
 
   /**
-   * @param {Element} fresh the page as the server gave it
+   * @param {Element} fresh the page from the server
    * @param {Element} source the link or form that asked for it
    * @param {string} rowId
    */
@@ -134,7 +134,7 @@ export function start(page) {
     }
     if (!fresh) return showOtherPage(main);
     const isOutdated = pendingCount > 1 && response.redirected && !fresh.querySelector(".rows-messages .notice");
-    if (isOutdated) return undefined; // it would take back a tick that is still on its way
+    if (isOutdated) return undefined; // it would undo a tick that is still being saved
     if (hasOwnUrl) history.replaceState(null, "", response.url + (rowId && rowId !== OPEN_ROW ? `#${rowId}` : ""));
     return swap(fresh, source, rowId);
   }
@@ -193,7 +193,7 @@ export function start(page) {
     if (isKept) form.reset();
   });
   addEventListener("online", () => "unsaved" in page.dataset && setSaveStatus(page, "", "saved"));
-  // Another page must not be asked for before the server has what was just written.
+  // Delay navigation until the server has the latest edits.
   document.addEventListener("click", async (event) => {
     const link = event.target.closest("a[href]:not([href^='#'], [target])");
     const isPlain = !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey || event.defaultPrevented);
@@ -212,7 +212,7 @@ export function start(page) {
 }
 
 /**
- * Shows an answer that is another page, such as a conflict or a refusal.
+ * Shows a response that is another page, such as a conflict or an error.
  * @param {HTMLElement} main
  */
 async function showOtherPage(main) {

@@ -1,16 +1,16 @@
 /**
- * Says how far the texts of a page have come, in one line for all its forms: the worst of them.
+ * Shows one save status for all the forms of a page: the worst of their statuses.
  * @module saying
  */
 
 /** From the best to the worst. */
 const KINDS = ["saved", "saving", "offline", "failed"];
 
-/** @type {Map<HTMLFormElement, {text: string, kind: string}>} the latest last */
+/** @type {Map<HTMLFormElement, {text: string, kind: string}>} in order of last update */
 const statusByForm = new Map();
 
 /**
- * @param {HTMLFormElement} form one that is not on the page now is told by its name when it needs care
+ * @param {HTMLFormElement} form if it has failed and is not on the page, the message names it
  * @param {string} text
  * @param {string} kind
  */

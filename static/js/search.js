@@ -1,5 +1,5 @@
 /**
- * The search field by keyboard: "/" goes to it from anywhere on the page but from a field.
+ * Pressing "/" focuses the search field, unless the user is typing in a field.
  * @module search
  */
 

@@ -1,11 +1,11 @@
 /**
- * The §§ of meeting mode as parts of a page: each is an element with a form, made from what the server
- * gives, one of them shown at a time.
+ * The §§ of meeting mode. Each is a sheet: an element with a form, built from the server's HTML. One sheet
+ * is shown at a time.
  * @module sheets
  */
 
 /**
- * What is written in a §; one that is frozen by itself only has a form to go on with.
+ * Returns a §'s autosave form. A § that is frozen on its own has only a form for moving on.
  * @param {HTMLElement} sheet
  */
 export const formOf = (sheet) => autosaveFormOf(sheet) ?? sheet.querySelector("form");
@@ -27,11 +27,11 @@ export function parseSheet(html) {
 }
 
 /**
- * Puts what the server gave in place of a §, when somebody else has written in it; otherwise only
- * what stands beside the text, so that nothing happens where one writes.
+ * Replaces a § with the server's version if someone else has changed it. Otherwise updates only the parts
+ * beside the text, so that typing is not disturbed.
  * @param {HTMLElement} old
  * @param {HTMLElement} fresh
- * @returns {HTMLElement} the one that holds now
+ * @returns {HTMLElement} the sheet to use from now on
  */
 export function refreshSheet(old, fresh) {
   const hasFrozenChanged = !autosaveFormOf(fresh) !== !autosaveFormOf(old);
@@ -47,7 +47,7 @@ export function refreshSheet(old, fresh) {
 }
 
 /**
- * Somebody has read the decision and goes on: it is no longer only the proposal's.
+ * Removes the "from the proposal" marks, once the user has read the decision and moves on.
  * @param {HTMLElement} sheet
  */
 export function markAsRead(sheet) {

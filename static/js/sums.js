@@ -1,6 +1,6 @@
 /**
- * The sums of a budget while one types. Each `data-line` has an amount for each year, and each
- * `data-signs` says with which sign a line counts in that sum.
+ * Live sums of a budget. Each `data-line` has an amount for each year, and each `data-signs` gives the
+ * sign with which a line counts in that sum.
  * @module sums
  */
 import { formatKronor, parseOre } from "./budget.js";

@@ -1,6 +1,6 @@
 /**
- * Cells from a spreadsheet that are pasted among the counts of a bundle go to the server, which
- * reads them as from the box that is there for it.
+ * Sends spreadsheet cells that are pasted among the counts of a bundle of paper forms to the server, as if
+ * they had been pasted in the box for that purpose.
  * @module tally
  */
 
@@ -11,7 +11,7 @@ export function start(container) {
     const text = (event.clipboardData?.getData("text/plain") ?? "").replace(/[\r\n]+$/, "");
     if (!field.matches("input") || !/[\t\n]/.test(text)) return;
     event.preventDefault();
-    // Numbers alone belong to the question that they are pasted at, and those after it.
+    // Bare numbers belong to the question where they are pasted, and to the following ones.
     const firstQuestion = Number(field.closest("[data-number]")?.getAttribute("data-number") ?? 1);
     const lines = text.split(/\r?\n/).map((line, index) => `Fråga ${firstQuestion + index}\t${line}`);
     container.querySelector("textarea").value = /\p{L}/u.test(text) ? text : lines.join("\n");

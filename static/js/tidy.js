@@ -1,13 +1,12 @@
 /**
- * Takes away papers that were kept for reading without network (offline.js) and are not for the one
- * who uses the browser now: another's, those of one who has logged out, those of meetings that are
- * over.
+ * Deletes papers cached for offline reading (offline.js) that belong to another user, to a user who has
+ * logged out, or to a meeting that is over.
  * @module tidy
  */
-// The page with the meeting's day, the person, and the last day of a meeting that has several.
+// Captures the page's path, the meeting's day, the person, and the last day of a multi-day meeting.
 const CACHE_NAME = /^klubba-las:([^:]*(\d{4}-\d{2}-\d{2})[^:]*):(\d+)(?::([\d-]+))?$/;
 
-/** Looks through what is kept on the device; done on every page, and free where nothing is kept. */
+/** Runs on every page, and costs nothing when there are no caches. */
 export async function deleteStaleCaches() {
   if (!("caches" in window)) return;
   const today = new Date().toLocaleDateString("sv-SE", { timeZone: "Europe/Stockholm" });

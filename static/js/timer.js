@@ -1,5 +1,5 @@
 /**
- * How long a § has been dealt with, counted from what the server said and not by the device's clock.
+ * Shows the time spent on a §, counted from the server's value and not by the device's clock.
  * @module timer
  */
 
@@ -7,7 +7,7 @@
 const timerOf = (sheet) => /** @type {HTMLElement} */ (sheet.querySelector("[data-room-timer]"));
 
 /**
- * The § is taken up now.
+ * Starts a §'s timer from zero.
  * @param {HTMLElement} sheet
  */
 export function restartTimer(sheet) {
@@ -17,7 +17,7 @@ export function restartTimer(sheet) {
 }
 
 /**
- * Shows the time of the § that has been taken up.
+ * Shows the elapsed time, if the § has been taken up.
  * @param {HTMLElement} sheet
  */
 export function updateTimer(sheet) {

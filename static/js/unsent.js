@@ -1,24 +1,24 @@
 /**
- * Sends what was written in a form with data-anywhere and never reached the server, from whichever
- * page its writer opens next. What the server refuses stays for its own page, which shows both texts.
+ * Sends unsent drafts of forms with data-anywhere, from whichever page their author opens next. A draft
+ * that the server rejects is left for its own page, which shows both texts.
  * @module unsent
  */
 import { prefixOf } from "./kept.js";
 
 const LOCK_NAME = "klubba-unsent";
 
-/** @param {string} token of this login */
+/** @param {string} token this session's CSRF token */
 async function sendAll(token) {
   for (const [key, text] of Object.entries(localStorage)) {
     if (!key.startsWith(`${prefixOf()}${document.body.dataset.person}:`) || !text.startsWith("{")) continue;
-    /** @type {import("./kept.js").Copy} */
+    /** @type {import("./kept.js").Draft} */
     const { to: submitUrl, ...draft } = JSON.parse(text);
     if (!submitUrl) continue;
     const body = new URLSearchParams([...draft.fields, ["version", draft.version], ["csrf_token", token]]);
     const response = await fetch(submitUrl, { method: "POST", body, headers: { Accept: "application/json" } });
     if (response.ok && !response.redirected) {
       localStorage.removeItem(key);
-      // The page that is kept for reading without network has to show it too.
+      // The page cached for offline reading must show it too.
       (await navigator.serviceWorker?.getRegistration(submitUrl))?.active?.postMessage("renew");
     } else if (response.status > 401 && response.status < 500) localStorage.setItem(key, JSON.stringify(draft));
   }

@@ -1,11 +1,11 @@
 /**
- * Takes away "Från förslaget" as soon as someone writes in the field.
+ * Removes the note "Från förslaget" as soon as the field is edited.
  * @module untouched
  */
 
-/** @param {HTMLElement} note stands beside its field */
+/** @param {HTMLElement} note is beside its field */
 export function start(note) {
-  if (!note.parentElement) return; // taken away while this was fetched: somebody has gone on
+  if (!note.parentElement) return; // removed while this module loaded: the user has moved on
   const field = note.parentElement.querySelector("textarea, input");
   field?.addEventListener("input", () => {
     note.closest(".clause-untouched")?.classList.remove("clause-untouched");

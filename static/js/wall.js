@@ -1,6 +1,6 @@
 /**
- * The big screen follows the meeting: asks every other second whether there is something new, and
- * shows it. Without a network it says how old the picture is.
+ * The big screen follows the meeting by polling every two seconds. When offline, it shows the time of the
+ * last update.
  * @module wall
  */
 
@@ -9,7 +9,7 @@ const TIMEOUT_MS = 10_000;
 const MIN_SCALE = 0.5;
 
 /**
- * Nobody scrolls a wall: makes the letters smaller until the last line is on the screen.
+ * Shrinks the text until the last line fits, since nobody scrolls the big screen.
  * @param {HTMLElement} wall
  */
 function fitToScreen(wall) {
@@ -62,7 +62,7 @@ export function start(wall) {
   }
   setTimeout(poll, POLL_MS);
 
-  // Sent without a network, a form would leave the chair with the browser's own error page.
+  // Submitting offline would show the chair the browser's own error page.
   wall.addEventListener("submit", (event) => {
     if (navigator.onLine && !isOffline) return;
     event.preventDefault();

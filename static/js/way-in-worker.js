@@ -1,12 +1,12 @@
 /**
- * Leads to the papers that are kept on the device when a page cannot be reached: from the start page,
- * the link in a summons or any other page (ADR 19). It keeps nothing itself.
+ * Service worker that leads to the cached papers when a page cannot be reached, whether the start page,
+ * the link in a summons or any other (ADR 19). It caches nothing itself.
  */
-// The page of papers, the meeting that it belongs to, and the meeting's last day.
+// Captures the papers page's path, its meeting's path, and the meeting's last day.
 const CACHE_NAME = /^klubba-las:((.*)\/[^/]+):\d+(?::([\d-]+))?$/;
 const DAY = /\d{4}-\d{2}-\d{2}/;
 
-/** The meetings whose papers are kept and whose day has not ended, the next one first. */
+/** Returns the cached meetings that are not over, the earliest first. */
 async function listCachedMeetings() {
   const today = new Date().toLocaleDateString("sv-SE", { timeZone: "Europe/Stockholm" });
   return (await caches.keys())

@@ -1,5 +1,5 @@
 /**
- * The editor's tree as plain words and back, as app/kernel/text/rich_text.py does it. Nodes here are
+ * Converts the editor's tree to plain text and back, as app/kernel/text/rich_text.py does. Nodes here are
  * ProseMirror's JSON, so that nothing in this module needs the library.
  * @module words
  */
@@ -57,9 +57,9 @@ const normalizeWhitespace = (words) => words.split("\n").filter((line) => line.t
   .map((line) => line.split("\t").map((cell) => cell.trim().replace(/\s+/g, " ")).join("\t")).join("\n");
 
 /**
- * Reads plain words: tabs make a table, and no other sign means anything.
+ * Parses plain text. Tabs make a table; no other character is markup.
  * @param {string} words
- * @param {Node[]} knownBlocks blocks that keep their look if their lines are still there
+ * @param {Node[]} knownBlocks blocks that keep their formatting if their lines are still there
  * @returns {Node[]}
  */
 export function parseWords(words, knownBlocks = []) {
@@ -86,7 +86,7 @@ export function parseWords(words, knownBlocks = []) {
 const LOOK_KEYS = ["type", "attrs", "level", "list", "number", "head", "href", "content", "marks", "text"];
 
 /**
- * Returns what a tree says beyond its words, in a form that can be compared; empty for plain text.
+ * Returns a tree's formatted blocks in a form that can be compared; empty for plain text.
  * @param {string} tree
  */
 export function describeLook(tree) {

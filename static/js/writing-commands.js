@@ -1,6 +1,6 @@
 /**
  * What the editor's buttons and keys do. A command is ProseMirror's (state, dispatch) => boolean, which
- * without dispatch only says whether it applies. Tab is not among the keys: it always leads out.
+ * without dispatch only says whether it applies. Tab is not among the keys: it always leaves the editor.
  * @module writing-commands
  */
 import { commands, history, Selection, tables } from "./library.js";
@@ -22,7 +22,7 @@ export const toggleBold = commands.toggleMark(marks.bold);
 export const toggleItalic = commands.toggleMark(marks.italic);
 export const toggleHeading = (state, dispatch) => (isHeading(state) ? toParagraph : commands.setBlockType(nodes.heading))(state, dispatch);
 
-/** Changes each selected block outside tables; `change` returns a point's attributes, or nothing. */
+/** Changes each selected block outside tables; `change` returns a list item's attributes, or nothing. */
 const setPoints = (change) => (state, dispatch) => {
   const { tr, selection: { from, to } } = state;
   state.doc.nodesBetween(from, to, (node, position, _, index) => {
@@ -60,7 +60,7 @@ export function toggleHead(state, dispatch) {
   return true;
 }
 
-/** The library refuses to remove the last row or column; then the table goes. */
+/** The library refuses to delete the last row or column, so the table is deleted instead. */
 const orDeleteTable = (command) => (state, dispatch) => command(state, dispatch) || tables.deleteTable(state, dispatch);
 export const deleteRow = orDeleteTable(tables.deleteRow);
 export const deleteColumn = orDeleteTable(tables.deleteColumn);

@@ -1,6 +1,6 @@
 /**
- * The editor of one field. At every change it writes the plain words to the form's textarea and the
- * tree to the hidden field, and it follows them when something else does, as a kept copy (ADR 56).
+ * The editor of one field. On every change it writes the plain text to the form's textarea and the tree to
+ * the hidden field. It reloads from them when other code changes them, such as a restored draft (ADR 56).
  * @module writing-editor
  */
 import { commands, EditorState, EditorView, history, keymap, Selection, tables } from "./library.js";
@@ -20,13 +20,13 @@ function readDocument(words, tree) {
   let storedBlocks = [];
   try {
     storedBlocks = schema.nodeFromJSON(JSON.parse(tree)).toJSON().content ?? [];
-  } catch { /* the words are enough */ }
+  } catch { /* fall back to the plain text */ }
   const blocks = parseWords(words, storedBlocks).map((block) => (block.type === "point" ? { ...block, attrs: { ...block.attrs, fixed: true } } : block));
   const doc = schema.nodeFromJSON({ type: "doc", content: blocks.length ? blocks : [makeParagraph("")] });
   return arrange(EditorState.create({ doc }).tr).doc;
 }
 
-/** The library would take these for itself. @param {KeyboardEvent} event */
+/** Keys for the page, which the library would otherwise consume. @param {KeyboardEvent} event */
 const isPageKey = (event) => event.key === "Escape" || (event.key === "Enter" && (event.ctrlKey || event.metaKey))
   || (event.altKey && !event.shiftKey && ["ArrowUp", "ArrowDown"].includes(event.key));
 

@@ -1,6 +1,6 @@
 /**
- * Keeps the editor's text as it will print: points counted, amounts to the right, and a line to write
- * on beside every table.
+ * Keeps the editor's text as it will print: list items numbered and amounts right-aligned. It also keeps a
+ * line to type on next to every table.
  * @module writing-layout
  */
 import { Decoration, DecorationSet, Plugin } from "./library.js";
@@ -9,9 +9,9 @@ import { DEEPEST_LEVEL, nodes } from "./writing-schema.js";
 
 const EMPTY_CELLS = new Set(["", "-", "–", "—", "−"]);
 
-/** Counts the points. A fixed number that counting gives anyway is fixed no longer. */
+/** Clears `fixed` on a number that counting gives anyway. */
 function numberListItems(tr) {
-  let above = []; // the latest point on each level
+  let above = []; // the latest list item on each level
   tr.doc.forEach((node, position) => {
     if (node.type !== nodes.point) {
       if (node.content.size) above = [];
@@ -38,7 +38,7 @@ function surroundTables(tr) {
   for (const position of positions.reverse()) tr.insert(position, nodes.paragraph.create());
 }
 
-/** @returns the transaction, with the steps that put its document in order */
+/** @returns the transaction, with the steps that normalize its document */
 export function arrange(tr) {
   numberListItems(tr);
   surroundTables(tr);

@@ -59,7 +59,7 @@ export function editLink(state, dispatch, view) {
     } else if (text === selected) dispatch(view.state.tr.addMark(from, to, link));
     else dispatch(view.state.tr.replaceWith(from, to, schema.text(text, [link])));
   });
-  dialog.addEventListener("keydown", (event) => event.stopPropagation()); // the page's own keys wait
+  dialog.addEventListener("keydown", (event) => event.stopPropagation()); // suspends the page's own shortcuts
   dialog.addEventListener("close", () => {
     dialog.remove();
     view.focus();

@@ -1,6 +1,6 @@
 /**
- * Pasting and dropping in the editor: what comes in is read by office.js or words.js, and the writer is
- * told what was left out.
+ * Pasting and dropping in the editor: office.js or words.js parses the content, and a message reports what
+ * was left out.
  * @module writing-paste
  */
 import { bodyOf } from "./clipboard.js";
@@ -13,7 +13,7 @@ const MAX_HTML_LENGTH = 10_000_000;
 const [MAX_COLUMNS, MAX_CELLS] = [30, 5000]; // as in app/kernel/http/rich_text_field.py
 const ADVICE = "Dela upp den eller lägg den som bilaga.";
 
-/** @returns {string} why the blocks cannot be taken, or nothing */
+/** @returns {string} an error message if the blocks are too large, or "" */
 function checkSize(blocks, state, limit) {
   const { doc, selection: { from, to } } = state;
   const remainingLength = formatWords(doc.toJSON().content).length - doc.textBetween(from, to, "\n").length;
@@ -85,7 +85,7 @@ export function pasting(limit, showMessage) {
         const isSeveralLines = blocks.length > 1 && !blocks.every(({ type }) => type === "row" || type === "cell");
         return tables.isInTable(state) && isSeveralLines ? toSlice(blocks, state) : slice;
       },
-      // Nothing in place of a selection would delete it.
+      // Pasting an empty slice would delete the selection.
       handlePaste: (_, __, slice) => isRefused || !slice.size,
       handleDrop: () => isRefused,
     },

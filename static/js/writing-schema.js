@@ -11,7 +11,7 @@ export const DEEPEST_LEVEL = 2;
 
 const ownAttributes = { [OWN_MARK]: "" };
 
-/** A point is a list of one item, so that the browser draws its label and a screen reader says it. */
+/** Each list item (`point`) is a list of its own, so that the browser draws its label and a screen reader reads it. */
 const point = {
   group: "block",
   content: "text*",

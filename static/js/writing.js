@@ -19,7 +19,7 @@ customElements.define("running-text", class extends HTMLElement {
     this.#update();
   }
 
-  /** Runs after the present task, so an element that is only moved keeps its editor. */
+  /** Runs after the current task, so an element that is only moved keeps its editor. */
   async #update() {
     const module = await editorModule;
     if (this.isConnected) this.editor ??= module?.createEditor(this) ?? null;
@@ -30,5 +30,5 @@ customElements.define("running-text", class extends HTMLElement {
   }
 });
 
-/** @param {HTMLElement} element @returns {Promise<void>} done when it can be written in */
+/** @param {HTMLElement} element @returns {Promise<void>} resolves when it is editable */
 export const start = (element) => element.ready;

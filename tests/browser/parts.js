@@ -1,7 +1,7 @@
 /**
- * Describes each part of the page by what axe's rules ask about it, with the words and the addresses
- * left out. Two parts with the same description get the same verdict, on any page and at any width.
- * Returns a description a line, and keeps their elements in `window.parts` for axe.
+ * Describes each part of the page by the properties that axe's rules check, without texts and URLs. Two
+ * parts with the same description get the same verdict, on any page and at any width. Returns one
+ * description per line, and keeps their elements in `window.parts` for axe.
  */
 (url) => {
   const TARGETS = "a[href], button, input:not([type=hidden]), select, textarea, summary, [tabindex]";
@@ -11,7 +11,7 @@
   const ID_REFERENCES = /^(for|headers|aria-(labelledby|describedby|controls|owns|details|errormessage|activedescendant))$/;
   const FREE_TEXT = /^(id|name|value|href|src|srcset|action|formaction|form|list|title|alt|placeholder|datetime|aria-label)$/;
   const IGNORED = /^(class$|data-|(min|max)(length)?$|(rows|cols|size|width|height|d|points|viewBox|transform|[cr]?[xy]\d?)$)/;
-  const MIN_TARGET_PX = 24; // px of a target, or of the free space around it
+  const MIN_TARGET_PX = 24; // of a target, or of the free space around it
 
   const memoize = (compute) => {
     const cache = new Map();
@@ -36,7 +36,7 @@
   const describeElement = memoize((e) => `${e.tagName}[${describeSet(e.attributes, describeAttribute)}]${hasOwnText(e)}`);
   const role = (e) => `${e.tagName} ${e.getAttribute("role") ?? ""}`;
 
-  // A landmark or a role is judged by all that it stands in; anything else by the outermost of them.
+  // A landmark or role is judged by all the landmarks around it; anything else by the outermost one.
   const ancestry = memoize((e) => (e ? [...ancestry(e.parentElement), e] : []));
   const enclosingLandmarks = memoize((e) => ancestry(e).filter((ancestor) => ancestor.matches(LANDMARKS)).map(role));
   const describeHiding = memoize((e) => `${e.closest("[aria-hidden]")?.ariaHidden} ${e.closest(TARGETS)?.tagName}`);
@@ -66,14 +66,14 @@
     && (e.scrollWidth > e.clientWidth || e.scrollHeight > e.clientHeight)
     && `scrolls with ${describeSet(findShown(TARGETS, e), role)}`;
 
-  // Whether a target that is small or covered will do depends on where its neighbours lie.
+  // Whether a small or covered target passes depends on the positions of its neighbours.
   const boxes = new Map(findShown(TARGETS).filter((e) => e.tabIndex >= 0).map((e) => [e, e.getBoundingClientRect()]));
   const hitArea = ({ left, right, top, bottom, width, height }) => {
     if (Math.min(width, height) >= MIN_TARGET_PX) return { left: left + 1, right: right - 1, top: top + 1, bottom: bottom - 1 };
     const [x, y] = [Math.max(MIN_TARGET_PX - width, 0) / 2, Math.max(MIN_TARGET_PX - height, 0) / 2];
     return { left: left - x, right: right + x, top: top - y, bottom: bottom + y };
   };
-  const stickyAncestor = memoize((e) => e && (style(e).position === "sticky" ? e : stickyAncestor(e.parentElement))); // is scrolled past
+  const stickyAncestor = memoize((e) => e && (style(e).position === "sticky" ? e : stickyAncestor(e.parentElement))); // other content scrolls past it
   const hitAreas = [...boxes].map(([e, box]) => [e, hitArea(box)]);
   const overlaps = (a, b) => a.top < b.bottom && b.top < a.bottom && a.left < b.right && b.left < a.right;
   const describeCrowding = (e) => {
@@ -88,7 +88,7 @@
     return near.length ? `crowded ${describeBox(e)} by ${describeSet(near, ([other]) => describeBox(other))}` : "";
   };
 
-  // What only the whole page can break: the order of headings, and what there may be one of.
+  // Rules for the whole page: the order of headings, and things that must be unique.
   const name = (e) => e.ariaLabel ?? resolveIds(e.getAttribute("aria-labelledby") ?? "-").map((label) => label?.textContent).join("");
   const findDuplicates = (items, describe) => {
     const seen = new Set();

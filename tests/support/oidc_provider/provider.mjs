@@ -85,7 +85,7 @@ async function interact(provider, ctx) {
   ctx.redirect(await provider.interactionResult(ctx.req, ctx.res, result));
 }
 
-// A sound provider cannot be asked for a faulty token, so the real one is changed and signed anew.
+// A correct provider never issues a faulty token, so the real one is modified and signed again.
 function rewriteToken(token) {
   const { alg = "RS256", key = "first", kid = key, ...changes } = scene.token;
   const claims = Object.fromEntries(Object.entries({ ...decodeJwt(token), ...changes }).filter(([, value]) => value !== null));
