@@ -1,4 +1,4 @@
-"""A release's public interface, which must keep working (docs/compatibility.md).
+"""A release's public interface, which must keep working (docs/development/releasing.md).
 
 ``python -m app.devtools.offered NUMBER`` writes it beside that release's stored data; the tests
 compare every later version with it.
@@ -31,7 +31,7 @@ RELEASES = ROOT / "tests" / "releases"
 _TARGET = re.compile(r"^([a-z-]+):.*?## (.*)$", re.MULTILINE)
 _VARIABLE = re.compile(r'environ\.(?:get|setdefault)\("(\w+)"')
 _EXAMPLES = {"day": "2017-02-24", "path": "css/base.css", "string": "abcdefabcdef"}
-_HOUSEKEEPING = {"HEAD", "OPTIONS"}
+_IMPLICIT_METHODS = {"HEAD", "OPTIONS"}
 
 
 def describe_public_interface(app: Flask) -> dict[str, Any]:
@@ -63,7 +63,7 @@ def _list_urls(app: Flask) -> Iterator[tuple[str, dict[str, Any]]]:
     details_by_path: dict[str, tuple[set[str], list[str]]] = {}
     for rule in app.url_map.iter_rules():
         methods, _ = details_by_path.setdefault(rule.rule, (set(), _build_example_urls(rule)))
-        methods |= (rule.methods or set()) - _HOUSEKEEPING
+        methods |= (rule.methods or set()) - _IMPLICIT_METHODS
     for path, (methods, examples) in sorted(details_by_path.items()):
         yield path, {"methods": sorted(methods), "examples": examples}
 

@@ -11,7 +11,7 @@ from app.kernel.core.actor import Actor, Permission, Role, permission
 
 ANONYMOUS = "anonymous"
 NOBODY = permission("nobody")
-_HOUSEKEEPING = {"HEAD", "OPTIONS"}
+_IMPLICIT_METHODS = {"HEAD", "OPTIONS"}
 _DEVELOPER = "style_guide."
 
 
@@ -23,11 +23,11 @@ def build_actors_by_role() -> dict[str, Actor | None]:
 
 
 def list_routes(app: Flask) -> Iterator[tuple[Rule, str, Permission]]:
-    """Yield every route with its methods and required permission, ordered by path."""
+    """Yield each route, except static and developer ones, with its methods and permission."""
     for rule in sorted(app.url_map.iter_rules(), key=lambda r: (r.rule, r.endpoint)):
         if rule.endpoint == "static" or rule.endpoint.startswith(_DEVELOPER):
             continue
-        methods = " ".join(sorted((rule.methods or set()) - _HOUSEKEEPING))
+        methods = " ".join(sorted((rule.methods or set()) - _IMPLICIT_METHODS))
         yield rule, methods, getattr(app.view_functions[rule.endpoint], "permission", NOBODY)
 
 

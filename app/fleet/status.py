@@ -80,11 +80,11 @@ def _read_database(status: Status) -> Status:
             status,
             worker_at=beat.at if beat else None,
             oldest_mail_at=session.scalar(oldest),
-            size=_measure_size(session),
+            size=_measure_database_and_file_bytes(session),
         )
 
 
-def _measure_size(session: Session) -> int:
+def _measure_database_and_file_bytes(session: Session) -> int:
     size = sum_stored_bytes(session)
     if file := db.sqlite_path(db.engine()):
         return size + file.stat().st_size

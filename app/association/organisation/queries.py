@@ -454,7 +454,7 @@ def get_charter(session: Session) -> Charter:
 
 
 def _load_charter(session: Session) -> Charter:
-    """Return the defaults with what is stored."""
+    """Return the default settings, overridden by the stored ones, with the bodies' § patterns."""
     stored = db.fetch_rows(session, _select_settings()).all()
     values = {
         row.name: row.value for row in stored if not row.id and row.name in domain.SETTING_NAMES

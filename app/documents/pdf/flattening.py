@@ -154,7 +154,7 @@ class PdfDamaged(Exception):  # noqa: N818 -- an expected outcome
 
 
 def flatten_pdf(content: bytes) -> bytes:
-    """Return a PDF whose pages show, on their own, what they show in the original.
+    """Draw form fields into the pages and drop hidden layers, so pages can be copied safely.
 
     A file without form fields or hidden layers is returned unchanged, as is one with a password.
 

@@ -1,8 +1,8 @@
 """Export and import a whole application as one JSON file, between associations.
 
-The file is described by ``docs/application.schema.json``, which is generated from the table here
-and the form. Rows are copied unchanged, with the same bytes and hashes; exporting what was imported
-gives the same file again, byte for byte.
+The file is described by ``docs/reference/application.schema.json``, which is generated from the
+table here and the form. Rows are copied unchanged, with the same bytes and hashes; exporting what
+was imported gives the same file again, byte for byte.
 """
 
 from collections.abc import Iterable, Iterator

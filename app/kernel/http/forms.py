@@ -219,11 +219,13 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
             cookie["made"] = _hash_post()
 
     def _extend_conflict(self, conflict: EditConflict) -> None:
-        self._add_differences(
+        self._add_differing_fields_to_conflict(
             conflict, (self[name] for name in self._prefilled_names if name in self)
         )
 
-    def _add_differences(self, conflict: EditConflict, fields: Iterable[Field]) -> None:
+    def _add_differing_fields_to_conflict(
+        self, conflict: EditConflict, fields: Iterable[Field]
+    ) -> None:
         for field in () if self.service_lists_conflicts else fields:
             is_listed = any(_belongs_to(name, field) for name, *_ in conflict.fields)
             if not is_listed and not isinstance(field.widget, HiddenInput):
@@ -515,7 +517,7 @@ class EditForm(VersionForm):
     def _add_group(self, conflict: EditConflict, fields: list[Field]) -> None:
         """Show both versions of a value whole, including what is the same in them."""
         if self.service_lists_conflicts or not _is_composite(fields):
-            self._add_differences(conflict, fields)
+            self._add_differing_fields_to_conflict(conflict, fields)
             return
         mine, theirs = format_fields(fields, stored=False), format_fields(fields, stored=True)
         # Texts that the service lists stay editable; the other fields are in the whole versions.

@@ -72,7 +72,7 @@ def list_config_errors(sections: Mapping[str, Any], *, production: bool) -> list
         if not isinstance(section, dict):
             errors.append(f"{provider_id} står utanför ett avsnitt. Börja med en rad som [eid].")
             continue
-        section_errors = list(_check_spelling(provider_id, section)) or list(
+        section_errors = list(_check_names_and_types(provider_id, section)) or list(
             _check_values(section, production)
         )
         if (
@@ -84,7 +84,8 @@ def list_config_errors(sections: Mapping[str, Any], *, production: bool) -> list
     return errors
 
 
-def _check_spelling(provider_id: str, row: Mapping[str, Any]) -> Iterator[str]:
+def _check_names_and_types(provider_id: str, row: Mapping[str, Any]) -> Iterator[str]:
+    """Yield an error for a malformed id and for each unknown, mistyped or missing setting."""
     if not _ID.fullmatch(provider_id):
         yield "Avsnittets namn blir en del av en adress. Använd a–z, siffror och bindestreck."
     for name, value in row.items():

@@ -101,7 +101,8 @@ def _respond_to_lapsed_attempt(*, is_finished: bool) -> ViewResponse:
         page = render_template("association/accounts/outside_lapsed.html", reason=reason)
         return page, HTTPStatus.GONE
     if not is_finished:
-        flash(reason, "warning")  # or a signature begun in another browser would seem to be made
+        # Without a warning, a signing that began in another browser would look successful.
+        flash(reason, "warning")
     return redirect_within_site(HOME)
 
 

@@ -228,6 +228,7 @@ def find_next_vacancy(
 
 
 def _is_successor(candidate: SeatFacts, seat: SeatFacts, last_day: date) -> bool:
+    """Whether it has the same role and member, and starts by the day after ``last_day``."""
     is_same_place = (candidate.role, candidate.member_organisation_id) == (
         seat.role,
         seat.member_organisation_id,

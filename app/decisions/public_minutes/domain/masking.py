@@ -254,7 +254,7 @@ def check_provision(provision: str) -> None:
 
 
 def check_no_leak(masked_text: str, **words: str) -> None:
-    """Reject a reason or provision that reveals the masked text, since they are logged.
+    """Reject a reason or provision with the masked text or a personnummer: both are logged.
 
     Raises:
         DomainError: ``disclosure.holds_number`` or ``disclosure.holds_masked`` on the field.

@@ -264,7 +264,7 @@ def submit_application(
     scan: Scan | None = None,
     link: str = "",
 ) -> Submission:
-    """Submit a draft: open its case, freeze and register it, and e-mail the receipt.
+    """Submit a draft within the quota: open its case, freeze it, notify applicant and office.
 
     ``received_on``, ``scan`` and ``late_reason`` (why the office accepts it after the closing date)
     belong to an application on paper. ``link`` is the application's URL, for the e-mail.

@@ -101,7 +101,7 @@ class ApplicationListRow(NamedTuple):
 
     @property
     def word(self) -> str:
-        """The status label: the state, or the outcome once there is one."""
+        """The office's status label: declined by the applicant, else outcome, else state."""
         if self.declined_on:
             return domain.DECLINED_WORD
         return (

@@ -92,6 +92,7 @@ def list_item_annexes(session: Session, item: AgendaItem) -> Sequence[Annex]:
 
 @prepared
 def _select_item_rows(*, meeting_id: int) -> Statement:
+    """Select one row for each proposed clause, and one for an agenda item without clauses."""
     return (
         select(
             AgendaItem.id,

@@ -123,7 +123,7 @@ def _build_person_row(entry: PersonEntry, file_defaults: Facts, context: Context
 
 
 def _ask_for_role(row: ImportRow, heading: str, context: Context) -> ImportRow:
-    """Ask what somebody without a role is; one answer serves everybody under the same heading."""
+    """Propose a body from the heading, and flag the missing role for review, once a heading."""
     row = replace(row, extra={"list": heading or context.board, "shared": ["role", "body"]})
     if not heading:
         return row
