@@ -26,7 +26,7 @@ from app.kernel.mail import outbox
 from app.kernel.mail.transport import create_mailer
 from app.kernel.text import lemmas
 
-LONGEST_REST = 600  # seconds between two looks for work, when nothing changes
+LONGEST_REST = 900  # seconds between two looks for work, when nothing changes
 _SHORTEST_REST = 60  # the shortest delay before a job or an e-mail is tried again
 _BACKOFF = 5  # each rest is so many times as long as the quiet before it
 _HEARTBEAT_INTERVAL = 180  # a worker counts as stopped after 300

@@ -22,7 +22,8 @@ def read_change_mark() -> object:
             with suppress(FileNotFoundError):
                 return path.stat().st_mtime_ns
         return None
-    with db.engine().connect() as connection:
+    # A fleet asks this very often, and autocommit saves the round trips for BEGIN and ROLLBACK.
+    with db.engine().connect().execution_options(isolation_level="AUTOCOMMIT") as connection:
         return connection.exec_driver_sql(
             _ROWS_WRITTEN, {"heartbeats": Heartbeat.__tablename__}
         ).scalar_one()
