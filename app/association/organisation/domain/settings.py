@@ -56,7 +56,7 @@ BY_HEADING = {
             "Justering senast", "6 kap. 35 § kommunallagen", "dagar efter", 1, 60
         ),
         "attestation_reminder_days": SettingDescription(
-            "Påminnelse om justering", "Regel K7", "dagar efter", 1, 60
+            "Påminnelse om justering", _CHOICE, "dagar efter", 1, 60
         ),
         "minutes_kept_at": SettingDescription("Protokollet förvaras hos", _CHARTER),
         "appeal_text": SettingDescription("Överklagandehänvisning", "13 kap. kommunallagen"),
@@ -65,7 +65,7 @@ BY_HEADING = {
         ),
         "decisions_by_mail": SettingDescription("Alla kan få nya beslut med e-post", _CHOICE),
         "board_shown_tolerance_hours": SettingDescription(
-            "Längsta avbrott på anslagstavlan", "Regel K20", "timmar", 1, 168
+            "Längsta avbrott på anslagstavlan", _CHOICE, "timmar", 1, 168
         ),
         "published_months": SettingDescription(
             "Publiceringstid för protokoll", _CHOICE, "månader", 0, 240

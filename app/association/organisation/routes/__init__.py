@@ -404,7 +404,7 @@ def redirect_to_set_up() -> ViewResponse | None:
     endpoint = request.endpoint or "static"
     if request.method != "GET" or endpoint in {"static", "health", "metrics"}:
         return None
-    if endpoint.startswith("association.set_up") or current_actor() is not None:
+    if endpoint.startswith(("association.set_up", "handbook.")) or current_actor() is not None:
         return None
     return None if _get_cached_page_head() else redirect_to("association.set_up")
 

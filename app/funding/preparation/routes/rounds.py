@@ -207,7 +207,7 @@ def preparation_brief(application_id: int) -> ViewResponse:
     can_handle = require_actor().may(HANDLE_APPLICATION, access)
     form = Form()
     if can_handle and form.run_on_submit(make_brief, application_id=application_id):
-        message = "Underlaget är gjort och registrerat i ärendet."
+        message = "Underlaget är upprättat och registrerat i ärendet."
         return routes.redirect_to_page("applications.preparation_brief", application_id, message)
     stored_brief = queries.find_stored_brief(session, application.case_id or 0)
     context = build_brief(session, application)

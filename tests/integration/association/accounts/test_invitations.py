@@ -36,7 +36,7 @@ def extract_link_path(page: Page) -> str:
 def test_invitation_is_emailed_and_its_link_shown_without_a_mail_server(
     client: HtmlClient, db_session: Session, office: Actor, bo: Person, outbox: Outbox
 ) -> None:
-    assert "Ingen" in client.get(f"{REGISTER}/{bo.id}").words
+    assert "Inget konto" in client.get(f"{REGISTER}/{bo.id}").words
     page = invite(client, bo)
     assert page.heading == "Lämna länken till Bo Berg"
     link = extract_link_path(page)

@@ -92,8 +92,8 @@ def test_rule_k7_every_signer_gets_an_email_with_the_first_and_last_day(db_sessi
     assert {email.recipient for email in emails} == {
         user.person.email for user in cycle.signers(world)
     }
-    assert "Första dag: 21 november 2016" in emails[0].body
-    assert "Sista dag: 2 december 2016" in emails[0].body
+    assert "låstes den 21 november 2016" in emails[0].body
+    assert "senast den 2 december 2016" in emails[0].body
     assert "/sammantraden/2016-11-18/justering\n" in emails[0].body
     assert "ändrad sedan förra gången" not in emails[0].body
 
@@ -110,7 +110,7 @@ def test_rule_k7_minutes_frozen_too_late_give_one_overdue_email(db_session, worl
         "Sista dagen var 2 december 2016. Justera så snart du kan."
         in list_review_emails(db_session)[0].body
     )
-    assert "Första dag" not in list_review_emails(db_session)[0].body
+    assert "Justera senast" not in list_review_emails(db_session)[0].body
     clock.stop(datetime(2016, 12, 9, 11, 0, tzinfo=UTC))
     services.send_due_reminders(db_session)
     assert len(list_review_emails(db_session, "Påminnelse")) == 3
