@@ -55,7 +55,7 @@ def test_incomplete_date_is_rejected_and_kept_in_the_field(helena):
 def test_the_calendar_of_the_browser_fills_the_field(helena):
     group = helena.page.locator("[data-day]").first
     button = group.get_by_role("button")
-    expect(button).to_have_accessible_name("Välj dag i kalendern")
+    expect(button).to_have_accessible_name("Välj datum i kalendern")
     button.click()
     group.locator(".day-calendar").evaluate(
         "calendar => { calendar.value = '2017-06-30'; calendar.dispatchEvent(new Event('change')) }"

@@ -43,7 +43,7 @@ class RulingForm(NumbersForm, forms.EditForm):
         description="Behövs vid avslag. Står i beslutet och i brevet till sökanden.",
     )
     refer_to = forms.LongTextField(
-        "Återremitteras till och för",
+        "Syftet med återremissen",
         limit=_MAX_TEXT_LENGTH,
         description="Fortsätt meningen: återremittera ärendet …, till exempel till "
         "utvecklingsgruppen för att beskriva målgruppen.",
