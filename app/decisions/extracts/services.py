@@ -114,7 +114,7 @@ def send_extracts(
             inside would go by mail and nobody has said why it may;
             ``dispatch.nothing_chosen``, ``dispatch.nothing_left``,
             ``dispatch.no_address``, ``dispatch.not_email``, ``dispatch.no_reason``; what
-            :func:`minutes.services.extract_data` raises before the attestation.
+            :func:`minutes.services.prepare_extract` raises before the attestation.
     """
     agenda_queries.lock_meeting(session, meeting_id)
     meeting = agenda_queries.get_meeting(session, meeting_id)

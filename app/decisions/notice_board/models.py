@@ -43,7 +43,8 @@ class Posting(Base):
     posted_on: Mapped[date]
     posted_at: Mapped[datetime]
     posted_by: Mapped[str]
-    last_day: Mapped[date]  # that it has to be up; ``domain.appeal_period`` weighs all boards
+    # that it has to be up; ``domain.compute_appeal_period`` weighs all boards
+    last_day: Mapped[date]
     take_down_on: Mapped[date]
     kept_at: Mapped[str]  # where the minutes are kept
     # False on the digital board of an installation without a public address (rule K20).

@@ -114,7 +114,8 @@ def prepare_correction(
     """Validate and render a rättelse as it would be signed now; nothing is stored.
 
     Raises:
-        DomainError: what :func:`attested_paragraph` and :func:`domain.check` raise;
+        DomainError: what :func:`attested_paragraph` and :func:`domain.validate_text_correction`
+            raise;
             ``correction.recused``.
     """
     paragraph, version, row = get_attested_paragraph(session, meeting, number)

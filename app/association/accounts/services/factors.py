@@ -110,7 +110,7 @@ def add_passkey(
     """Register a passkey; return new recovery codes if the user had none.
 
     Raises:
-        DomainError: the password is wrong, or what :func:`passkeys.keep_passkey` raises.
+        DomainError: the password is wrong, or what :func:`passkeys.register_passkey` raises.
     """
     strong.confirm_password(session, actor=actor, password=password)
     passkey = passkeys.register_passkey(session, actor=actor, name=name, credential=credential)

@@ -107,7 +107,8 @@ def save_question(
     """Change a question, or add one; a group's first question gives it a link.
 
     Raises:
-        DomainError: ``survey.not_draft``, what :func:`domain.check_question` raises, a conflict.
+        DomainError: ``survey.not_draft``, what :func:`domain.require_valid_question` raises, a
+            conflict.
     """
     lock_editable_survey(session, survey)
     # How a question is counted is never shown to those who answer, and can be put right later.
