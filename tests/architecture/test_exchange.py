@@ -57,7 +57,7 @@ forms = pytest.mark.parametrize("form", [MEETING, APPLICATION], ids=["meeting", 
 def forgotten(part: FilePart, exported_columns: set[str]) -> set[str]:
     """Return the columns of a model that are neither in the file nor left out for a reason."""
     structure = {"id", "version_id", part.parent, part.place}
-    reasons = {name for name, omission in part.left.items() if omission.reason}
+    reasons = {name for name, omission in part.omitted.items() if omission.reason}
     return set(inspect(part.model).columns.keys()) - structure - reasons - exported_columns
 
 

@@ -51,7 +51,7 @@ def propose(
         actor=cycle.office(world),
         application_id=application.id,
         version=row.version_id if row else 0,
-        wanted=Ruling(kind, **values),
+        proposed_ruling=Ruling(kind, **values),
     )
 
 

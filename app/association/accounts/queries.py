@@ -147,7 +147,7 @@ def list_people(session: Session) -> list[PersonRow]:
     return [replace(row, has_namesake=True) if counts[row.sort_key] > 1 else row for row in rows]
 
 
-def person(session: Session, person_id: int) -> PersonRow:
+def get_person(session: Session, person_id: int) -> PersonRow:
     """Return one person; raises NotFound."""
     return db.or_404(
         db.fetch_first(session, PersonRow, _select_people().where(Person.id == person_id))

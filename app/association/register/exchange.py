@@ -50,11 +50,11 @@ _NOT_OF_PERSON = {
     "sort_key": _SORTED,
     "self_registered": Omitted("the office that reads the file adds the person"),
 }
-PERSON = FilePart(model=Person, left=_NOT_OF_PERSON)
-SOMEBODY_ROW = FilePart(model=Person, left={**_NOT_OF_PERSON, "telephone": _OWN, "title": _OWN})
+PERSON = FilePart(model=Person, omitted=_NOT_OF_PERSON)
+SOMEBODY_ROW = FilePart(model=Person, omitted={**_NOT_OF_PERSON, "telephone": _OWN, "title": _OWN})
 CASE = FilePart(
     model=Case,
-    left={
+    omitted={
         "responsible_id": Omitted("whoever has the case where the file is read"),
         "struck_at": _STRUCK,
         "state": Omitted("the case is open where the file is read"),
@@ -64,7 +64,7 @@ CASE = FilePart(
 RECORD = FilePart(
     model=Record,
     parent="case_id",
-    left={
+    omitted={
         "struck_at": _STRUCK,
         "erased_at": Omitted("the content of an erased record says so itself"),
         "moved_in": Omitted("told by the register where the file is read"),
@@ -76,13 +76,13 @@ RECORD = FilePart(
     },
 )
 VERSION = FilePart(
-    model=FileVersion, parent="document_id", left={"size": Omitted("the content's own")}
+    model=FileVersion, parent="document_id", omitted={"size": Omitted("the content's own")}
 )
 _ALONE = Omitted("each file is a document of its own, with one version")
 SINGLE = FilePart(
     model=FileVersion,
     parent="document_id",
-    left={**VERSION.left, "number": _ALONE, "edited_by_hand": _ALONE},
+    omitted={**VERSION.omitted, "number": _ALONE, "edited_by_hand": _ALONE},
 )
 
 
@@ -185,11 +185,11 @@ class InlinePerson(Reference):
 
 
 class _Keyed(ListedRows):
-    """Rows in a list that are named by what they say under ``key``; ``one`` finds or makes each."""
+    """Listed rows that are identified by ``key``; ``reference`` finds or creates each."""
 
     key: str
     expected: str  # "en nyckel"
-    one: Reference
+    reference: Reference
 
     def check_in_file(self, file: ValidationContext, around: Json, reference: Any) -> str | None:  # noqa: ARG002
         """Return an error if no row in the list has this key."""
@@ -199,7 +199,7 @@ class _Keyed(ListedRows):
     def import_all(self, file: Importer) -> None:
         """Find or create every row in the list."""
         for entry in file.document[self.name]:
-            file.cache[self][entry[self.key]] = self.one.resolve(file, entry, None)
+            file.cache[self][entry[self.key]] = self.reference.resolve(file, entry, None)
 
     def resolve(self, file: Importer, reference: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the imported row with this key."""
@@ -209,7 +209,7 @@ class _Keyed(ListedRows):
 class People(_Keyed):
     """Everybody whom a file names, in a list, by a key that can be read."""
 
-    name, key, expected, one = "people", "key", "en nyckel", InlinePerson()
+    name, key, expected, reference = "people", "key", "en nyckel", InlinePerson()
     shape = KEY
 
     def item_schema(self) -> Json:
@@ -276,7 +276,7 @@ class InlineCase(Reference):
 class Cases(_Keyed):
     """The cases that a file names, in a list, by their numbers."""
 
-    name, key, expected, one = "cases", "number", "ett nummer", InlineCase()
+    name, key, expected, reference = "cases", "number", "ett nummer", InlineCase()
     least = 1
     shape = WORDS
 

@@ -140,7 +140,7 @@ class RecordForm(RecordFactsForm):
             form.dated.data = clock.today()
         return form
 
-    def uploads(self) -> list[tuple[str, bytes]]:
+    def read_uploads(self) -> list[tuple[str, bytes]]:
         """Return the name and the bytes of every chosen file."""
         chosen = [file for file in self.file.data or [] if getattr(file, "filename", "")]
         return [(file.filename, file.read()) for file in chosen]

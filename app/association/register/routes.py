@@ -219,7 +219,7 @@ def new_record(case_id: int) -> ViewResponse:
     """Register a record with its files."""
     stored_case = queries.get_case(db.session(), case_id)
     form = RecordForm.for_today()
-    uploads = form.uploads()
+    uploads = form.read_uploads()
     if form.validate_on_submit() and (
         record := form.run_for_result(_store_and_register, case_id, form, uploads)
     ):

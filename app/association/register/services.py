@@ -161,7 +161,7 @@ def open_case(
         heading=heading.strip(),
         counterpart=counterpart.strip(),
         opened_on=day,
-        responsible_id=accounts.person(session, responsible_id).id if responsible_id else None,
+        responsible_id=accounts.get_person(session, responsible_id).id if responsible_id else None,
     )
     return _add_case(session, actor, case)
 
@@ -305,7 +305,7 @@ def edit_case(
     """
     _check_heading(heading)
     case = queries.get_case(session, case_id)
-    responsible = accounts.person(session, responsible_id).name if responsible_id else ""
+    responsible = accounts.get_person(session, responsible_id).name if responsible_id else ""
     new_values = dict(
         zip(_LABELS, (heading.strip(), counterpart.strip(), responsible), strict=True)
     )

@@ -292,6 +292,6 @@ def _queue_for_meeting(
         case_id=row.case_id,
         presenter=row.person or row.to_words,
         not_before=not_before,
-        told=row.given_at,
+        source_label=row.given_at,
         source=source,
     )

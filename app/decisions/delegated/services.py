@@ -150,7 +150,7 @@ def build_case_choices(session: Session) -> dict[str, str]:
 
 def _resolve_decider(session: Session, decision: DelegatedDecision) -> _Decider:
     """Return who decided; an urgent decision is made by somebody with a seat on the board."""
-    person, day = accounts.person(session, decision.decided_by_id), decision.decided_on
+    person, day = accounts.get_person(session, decision.decided_by_id), decision.decided_on
     seats = [
         seat
         for seat in organisation_queries.list_person_seats(session, decision.decided_by_id)
@@ -256,7 +256,7 @@ def _queue_notification(
         kind=ItemKind.NOTIFICATION,
         heading=heading,
         case_id=case_id,
-        told=summary,
+        source_label=summary,
         source=source,
     )
 

@@ -74,7 +74,7 @@ MARKS = {  # what goes by mail has the marks of its letter
 
 
 @dataclass(frozen=True, slots=True)
-class Sent:
+class DeliveryFacts:
     """The known facts about one dispatch."""
 
     way: DeliveryMethod
@@ -85,7 +85,7 @@ class Sent:
 
 
 def derive_state(
-    facts: Sent | None, *, not_needed: str = "", by_letter: bool = False
+    facts: DeliveryFacts | None, *, not_needed: str = "", by_letter: bool = False
 ) -> DeliveryState:
     """Derive the delivery state; ``by_letter`` if the applicant gets a decision letter."""
     if not_needed:
@@ -172,7 +172,7 @@ class DecidedParagraph:
 
 
 @dataclass(frozen=True, slots=True)
-class Letter:
+class ExtractEmail:
     """The subject and body of an e-mail with an extract."""
 
     heading: str

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import date
 
 from app.association.organisation.domain import format_mid_sentence
-from app.decisions.extracts.domain import DecidedParagraph, Letter
+from app.decisions.extracts.domain import DecidedParagraph, ExtractEmail
 from app.kernel.mail.templating import format_body, render_email
 
 
@@ -19,7 +19,7 @@ def render_extract_email(
     how_to_appeal: str,
     telephone: str,
     address: str,
-) -> Letter:
+) -> ExtractEmail:
     """``span`` names all the §§. ``telephone`` and the e-mail ``address`` are the office's."""
     email = render_email(
         "decisions/extracts/email/extract.txt",
@@ -33,4 +33,4 @@ def render_extract_email(
         telephone=telephone,
         address=address,
     )
-    return Letter(email.subject, format_body(email, sender=association))
+    return ExtractEmail(email.subject, format_body(email, sender=association))

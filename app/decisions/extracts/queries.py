@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session, joinedload
 
 from app.association.accounts.models import Person
 from app.association.register.models import Case
-from app.decisions.extracts.domain import Contact, DeliveryMethod, Sent, is_applicant
+from app.decisions.extracts.domain import Contact, DeliveryFacts, DeliveryMethod, is_applicant
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
 from app.documents.files.models import FileVersion
 from app.kernel.core.hooks import Hook
@@ -152,12 +152,12 @@ def get_frozen_paragraphs(version: MinutesVersion) -> list[dict[str, Any]]:
     return rows
 
 
-def build_delivery_facts(dispatch: Dispatch) -> Sent:
+def build_delivery_facts(dispatch: Dispatch) -> DeliveryFacts:
     """Build the delivery facts of a dispatch whose e-mail is already loaded."""
     mail = dispatch.message
     if mail is None:
-        return Sent(dispatch.way, posted_on=dispatch.posted_on)
-    return Sent(dispatch.way, mail.sent_at, mail.failed_at, mail.last_error or "")
+        return DeliveryFacts(dispatch.way, posted_on=dispatch.posted_on)
+    return DeliveryFacts(dispatch.way, mail.sent_at, mail.failed_at, mail.last_error or "")
 
 
 def get_listed_pairs(session: Session, paragraph_ids: Iterable[int]) -> set[tuple[int, str]]:

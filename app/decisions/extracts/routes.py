@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import CasePanel
 from app.decisions.extracts import domain, queries, services
-from app.decisions.extracts.domain import DeliveryMethod, DeliveryState, Sent
+from app.decisions.extracts.domain import DeliveryFacts, DeliveryMethod, DeliveryState
 from app.decisions.extracts.forms import PostedForm, SendForm
 from app.decisions.extracts.models import DispatchRecipient
 from app.decisions.extracts.queries import LetterRow
@@ -344,7 +344,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
             status = derive_status(row.sent_at, row.failed_at, row.last_error)
             mark, word = status.mark, status.word
         else:
-            state = domain.derive_state(Sent(row.way, posted_on=row.posted_on))
+            state = domain.derive_state(DeliveryFacts(row.way, posted_on=row.posted_on))
             mark, word = domain.MARKS[state], _WORDS[state]
         links.append(
             PanelLink(

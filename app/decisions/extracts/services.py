@@ -13,7 +13,7 @@ from app.association.organisation import queries as organisation
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.decisions.extracts import queries
-from app.decisions.extracts.domain import DecidedParagraph, DeliveryMethod, Letter
+from app.decisions.extracts.domain import DecidedParagraph, DeliveryMethod, ExtractEmail
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
 from app.decisions.extracts.notifications import render_extract_email
 from app.documents.screening import queries as screening_queries
@@ -215,7 +215,7 @@ def _build_extract_email(
     version: MinutesVersion,
     extract: Extract,
     numbers: Sequence[int],
-) -> Letter:
+) -> ExtractEmail:
     association = organisation.get_association(session)
     return render_extract_email(
         [
@@ -249,7 +249,7 @@ class _Sending:
     meeting: Meeting
     extract: Extract
 
-    def dispatch_all(self, mail: Letter, deliveries: Iterable[Picked]) -> Outcome:
+    def dispatch_all(self, mail: ExtractEmail, deliveries: Iterable[Picked]) -> Outcome:
         """Create one dispatch for each address that has none yet."""
         lines_by_address: dict[tuple[DeliveryMethod, str], list[DispatchRecipient]] = {}
         for choice, lines in deliveries:
@@ -280,7 +280,7 @@ class _Sending:
         return Outcome(counts[DeliveryMethod.MAIL], counts[DeliveryMethod.LETTER])
 
     def _create_dispatch(
-        self, mail: Letter, way: DeliveryMethod, address: str, name: str
+        self, mail: ExtractEmail, way: DeliveryMethod, address: str, name: str
     ) -> Dispatch:
         dispatch = Dispatch(
             extract_id=self.extract.id,
@@ -295,7 +295,7 @@ class _Sending:
         self.session.flush()
         return dispatch
 
-    def queue(self, mail: Letter, address: str) -> int:
+    def queue(self, mail: ExtractEmail, address: str) -> int:
         """Put a mail with the extract attached in the outbox, and return its id."""
         message = outbox.queue_mail(
             self.session,
@@ -347,7 +347,7 @@ def resend_extract(
     meeting = agenda_queries.get_meeting(session, meeting_id)
     if message.sent_at:
         sending = _Sending(session, actor, meeting, dispatch.extract)
-        mail = Letter(message.heading, message.body)
+        mail = ExtractEmail(message.heading, message.body)
         dispatch.outbox_message_id = sending.queue(mail, message.recipient)
         sending.register(
             _list_dispatch_recipients(session, meeting, dispatch), clock.today(), "med e-post igen"

@@ -5,7 +5,12 @@ from datetime import date, timedelta
 from typing import Any
 
 from app.association.organisation.domain import Charter
-from app.decisions.notice_board.domain import LAST_DAY_PENDING, Pause, Shown, format_duration
+from app.decisions.notice_board.domain import (
+    LAST_DAY_PENDING,
+    DisplayRecord,
+    Pause,
+    format_duration,
+)
 from app.decisions.notice_board.models import Posting
 from app.kernel.database.audit_log import SYSTEM_NAME
 from app.kernel.text.swedish import format_datetime, format_day
@@ -97,7 +102,7 @@ def build_closing_context(
     address: str,
     signed_by: tuple[str, str],
     appeal_until: date | None,
-    display: Shown | None,
+    display: DisplayRecord | None,
     tolerance: timedelta,
     vouched: Sequence[str] = (),
 ) -> Context:
@@ -145,7 +150,7 @@ def _describe_display_period(posting: Posting, down_on: date, appeal_until: date
 
 
 def _describe_evidence(
-    posting: Posting, display: Shown | None, tolerance: timedelta
+    posting: Posting, display: DisplayRecord | None, tolerance: timedelta
 ) -> Iterator[str]:
     """Yield Swedish sentences on how it is known that the notice was displayed."""
     if not posting.reachable:

@@ -115,7 +115,7 @@ class Pause:
 
 
 @dataclass(frozen=True, slots=True)
-class Shown:
+class DisplayRecord:
     """How a notice was displayed: on how many of its days it was seen, and the longest pause."""
 
     days: int
@@ -204,7 +204,9 @@ def start_of_day(day: date) -> datetime:
     return datetime.combine(day, time.min, clock.STOCKHOLM).astimezone(UTC)
 
 
-def compute_display_record(spans: Iterable[Span], *, posted_at: datetime, until: datetime) -> Shown:
+def compute_display_record(
+    spans: Iterable[Span], *, posted_at: datetime, until: datetime
+) -> DisplayRecord:
     """Compute how a notice was displayed from its posting until a moment (rule K20).
 
     ``spans`` are when the board was seen, in order of time. A pause inside a span counts as long as
@@ -214,7 +216,7 @@ def compute_display_record(spans: Iterable[Span], *, posted_at: datetime, until:
     pauses = tuple(_iter_pauses(relevant_spans, posted_at, until))
     days = list(_iter_local_days(posted_at, until))
     lengths = [pause.length for pause in pauses] + [span.longest_pause for span in relevant_spans]
-    return Shown(
+    return DisplayRecord(
         days=len(days),
         days_seen=sum(any(_overlaps(span, *day) for span in relevant_spans) for day in days),
         longest=max(lengths, default=timedelta(0)),

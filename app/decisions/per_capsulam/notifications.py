@@ -9,15 +9,19 @@ from app.kernel.mail.templating import Email, queue_rendered, render_email
 
 
 def queue_question(
-    session: Session, decision: PerCapsulamDecision, voter: PerCapsulamVoter, *, why: str = ""
+    session: Session,
+    decision: PerCapsulamDecision,
+    voter: PerCapsulamVoter,
+    *,
+    instead_of: str = "",
 ) -> None:
-    """``why`` explains why this voter is asked later than the others."""
+    """Ask a voter to vote. ``instead_of`` explains why this one is asked after the others."""
     email = render_email(
         "decisions/per_capsulam/email/question.txt",
         association=get_association_name(session),
         decision=decision,
         body=format_mid_sentence(decision.body.name),
-        instead_of=why,
+        instead_of=instead_of,
     )
     queue_email(session, decision, email, address=voter.person.email, name=voter.name)
 

@@ -197,7 +197,7 @@ def _is_same_member(voter: PerCapsulamVoter, seat: SeatRow) -> bool:
 
 def find_missing_prerequisite(session: Session, seat: SeatRow) -> str:
     """Name in Swedish what a person lacks to be asked (login or e-mail), or return ""."""
-    person = accounts.person(session, seat.person_id)
+    person = accounts.get_person(session, seat.person_id)
     if person.login is not accounts.LoginState.ACTIVE:
         return "konto"
     return "" if person.email else "e-postadress"

@@ -550,7 +550,7 @@ def _add_and_ask_voter(
     why = ""
     if regular := voter.successor_of:
         why = f"i stället för {regular.name}, vars uppdrag har upphört"
-    notifications.queue_question(session, question, voter, why=why)
+    notifications.queue_question(session, question, voter, instead_of=why)
     if predecessor is not None and predecessor.serves:
         notifications.queue_replaced(session, question, predecessor, successor=voter.name)
     _record_audit(session, actor, question, "asked", f"frågade {voter.name} {why}".strip())

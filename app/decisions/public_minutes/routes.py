@@ -298,7 +298,7 @@ def decide(day: date, mark: str) -> ViewResponse:
     meeting = _get_attested_meeting(day)
     treatment = services.load_masking_review(db.session(), meeting.id)
     finding = db.or_404(
-        {domain.hash_finding_key(candidate.key): candidate for candidate in treatment.found}.get(
+        {domain.hash_finding_key(candidate.key): candidate for candidate in treatment.findings}.get(
             mark
         )
     )
@@ -336,7 +336,7 @@ def mask(day: date) -> ViewResponse:
 def undo(day: date, mark: str) -> ViewResponse:
     """Undo a masking decision."""
     meeting = _get_attested_meeting(day)
-    decisions = services.load_masking_review(db.session(), meeting.id).held
+    decisions = services.load_masking_review(db.session(), meeting.id).decisions
     key = next((key for key in decisions if domain.hash_finding_key(key) == mark), None)
     form = Form()
     if key is None:
@@ -367,7 +367,7 @@ def _render_publishing(
         kind_words=domain.KIND_WORDS,
         left=[_build_finding_row(finding, forms) for finding in treatment.left],
         decided=_list_decided_rows(treatment),
-        total=len(treatment.found),
+        total=len(treatment.findings),
         hand=hand,
         hand_open=bool(hand.summary_errors),
         published=published,
@@ -400,9 +400,9 @@ def _build_finding_row(finding: SecrecyFinding, forms: dict[str, Form]) -> dict[
 def _list_decided_rows(treatment: services.MaskingReview) -> list[dict[str, Any]]:
     """Return what is decided, findings first in the order of the minutes, then what is by hand."""
     on_findings = [
-        (finding.where, treatment.held[finding.key])
-        for finding in treatment.found
-        if finding.key in treatment.held
+        (finding.where, treatment.decisions[finding.key])
+        for finding in treatment.findings
+        if finding.key in treatment.decisions
     ]
     by_hand = [
         (domain.describe_path(treatment.data, decision.passage.path), decision)

@@ -58,13 +58,13 @@ class MaskingReview:
 
     version: MinutesVersion
     data: Data  # nothing masked
-    found: list[SecrecyFinding]
-    held: dict[str, Decision]
+    findings: list[SecrecyFinding]
+    decisions: dict[str, Decision]
 
     @cached_property
     def masked(self) -> Data:
         """What the public would read now."""
-        return apply_masks(self.data, self.held)
+        return apply_masks(self.data, self.decisions)
 
     @cached_property
     def sha256(self) -> str:
@@ -74,17 +74,19 @@ class MaskingReview:
     @property
     def left(self) -> list[SecrecyFinding]:
         """The findings that nobody has decided about."""
-        return masking.list_undecided(self.found, self.held)
+        return masking.list_undecided(self.findings, self.decisions)
 
     @property
     def by_hand(self) -> list[Decision]:
         """The passages that were masked by hand, in the order they were."""
-        finding_keys = {finding.key for finding in self.found}
-        return [decision for decision in self.held.values() if decision.key not in finding_keys]
+        finding_keys = {finding.key for finding in self.findings}
+        return [
+            decision for decision in self.decisions.values() if decision.key not in finding_keys
+        ]
 
     def finding(self, key: str) -> SecrecyFinding:
         """Return the finding with a key; raises DomainError ``disclosure.unknown``."""
-        for candidate in self.found:
+        for candidate in self.findings:
             if candidate.key == key:
                 return candidate
         raise DomainError("disclosure.unknown")
@@ -223,7 +225,7 @@ def undo_masking_decision(session: Session, *, actor: Actor, meeting_id: int, ke
         DomainError: ``disclosure.not_attested``, ``disclosure.unknown``.
     """
     review = _lock_and_load_review(session, meeting_id)
-    current = review.held.get(key)
+    current = review.decisions.get(key)
     if current is None:
         raise DomainError("disclosure.unknown")
     reversal = Decision(key, current.kind, Verdict.UNDONE, current.passage)
@@ -296,7 +298,7 @@ def publish_minutes(
             ``disclosure.withdrawn``; on ``unpublish_on`` when the day has passed.
     """
     review = _lock_and_load_review(session, meeting_id)
-    masking.check_publishable(review.masked, review.found, review.held)
+    masking.check_publishable(review.masked, review.findings, review.decisions)
     if review.sha256 != sha256:
         raise DomainError("disclosure.changed")
     if unpublish_on is not None and unpublish_on <= clock.today():

@@ -32,7 +32,7 @@ _TOKEN = re.compile(r'name="csrf_token"[^>]*value="([^"]+)"')
 class BenchRow:
     """One line of the table: milliseconds are medians."""
 
-    what: str
+    label: str
     floor_ms: float
     own_ms: float
     budget: float
@@ -47,7 +47,7 @@ class BenchRow:
         """Format the row as a line of a Markdown table."""
         verdict = "yes" if self.ratio <= self.budget else "NO"
         return (
-            f"| {self.what} | {self.floor_ms:.2f} | {self.own_ms:.2f} | {self.ratio:.2f} "
+            f"| {self.label} | {self.floor_ms:.2f} | {self.own_ms:.2f} | {self.ratio:.2f} "
             f"| {self.budget:g} | {verdict} | {self.note} |"
         )
 

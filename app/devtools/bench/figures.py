@@ -90,10 +90,10 @@ def adopt_budget(
         for initiative in funded_initiatives
     }
     amounts[BudgetItem("state")] = (_FEES * 100, 0, 0)
-    services.save_draft(session, actor=actor, row=row, version=version(), amounts=amounts)
+    services.save_draft(session, actor=actor, budget=row, version=version(), amounts=amounts)
     day = date(year - 1, 11, 25)
     adopting.record_external_adoption(
-        session, actor=actor, row=row, version=version(), day=day, reference="§ 39"
+        session, actor=actor, budget=row, version=version(), day=day, reference="§ 39"
     )
 
 

@@ -75,7 +75,7 @@ SEARCHES = (
 class Page:
     """One measured page: milliseconds are medians."""
 
-    what: str
+    label: str
     floor_ms: float
     own_ms: float
     statements: int
@@ -94,7 +94,7 @@ def measure(folder: Path) -> Iterator[BenchRow]:
         page for page_spec in (WORKSPACE, PAPERS) for page in measure_page(*page_spec, large)
     ):
         note = f"{page.note}; budget {STATEMENT_BUDGET} statements"
-        yield BenchRow(page.what, page.floor_ms, page.own_ms, PAGE_BUDGET, note)
+        yield BenchRow(page.label, page.floor_ms, page.own_ms, PAGE_BUDGET, note)
     yield from measure_writing(folder)
     installations = [build_after_years(folder / str(count), count) for count in (1, YEARS)]
     for label, path in (*LISTS, *SEARCHES):
@@ -111,7 +111,7 @@ def measure_writing(folder: Path) -> Iterator[BenchRow]:
         begin_minutes(writing, meeting, None)
     [minutes] = measure_page(*MINUTES, (app, client))
     for page, budget in ((agenda, LIST_BUDGET), (minutes, MINUTES_BUDGET)):
-        yield BenchRow(page.what, page.floor_ms, page.own_ms, budget, page.note)
+        yield BenchRow(page.label, page.floor_ms, page.own_ms, budget, page.note)
 
 
 def measure_years(folder: Path) -> Iterator[BenchRow]:
@@ -132,10 +132,10 @@ def measure_years(folder: Path) -> Iterator[BenchRow]:
 
 def _build_growth_row(year_count: int, young: Page, old: Page) -> BenchRow:
     growth = old.own_ms / young.own_ms
-    if old.what in dict(SEARCHES):  # its budget is one of time, since it counts all that it finds
+    if old.label in dict(SEARCHES):  # its budget is one of time, since it counts all that it finds
         note = f"{old.note}; {growth:.2f} of its time after one year; budget {SEARCH_BUDGET} ms"
         budget = round(SEARCH_BUDGET / old.floor_ms, 1)
-        return BenchRow(f"{old.what}, {year_count} years", old.floor_ms, old.own_ms, budget, note)
+        return BenchRow(f"{old.label}, {year_count} years", old.floor_ms, old.own_ms, budget, note)
     statement_note = (
         "" if young.statements == old.statements else f", {young.statements} statements then"
     )
@@ -143,7 +143,7 @@ def _build_growth_row(year_count: int, young: Page, old: Page) -> BenchRow:
         f"{old.note}; {growth:.2f} of its time after one year (budget "
         f"{GROWTH_BUDGET}){statement_note}"
     )
-    return BenchRow(f"{old.what}, {year_count} years", old.floor_ms, old.own_ms, LIST_BUDGET, note)
+    return BenchRow(f"{old.label}, {year_count} years", old.floor_ms, old.own_ms, LIST_BUDGET, note)
 
 
 def _build_installation(folder: Path, items: int = ITEMS) -> tuple[Flask, FlaskClient]:
@@ -170,7 +170,7 @@ def build_after_years(folder: Path, count: int) -> tuple[Flask, FlaskClient]:
 def measure_page(label: str, path: str, *installations: tuple[Flask, FlaskClient]) -> list[Page]:
     """Measure one page in each installation, taking turns so that a busy moment meets them all."""
     prepared_pages = [_prepare_page(app, client, path) for app, client in installations]
-    calls = [call for prepared in prepared_pages for call in (prepared.floor, prepared.own)]
+    calls = [call for prepared in prepared_pages for call in (prepared.floor, prepared.request)]
     times = iter(_measure_medians(calls))
     return [Page(label, next(times), next(times), *prepared[2:]) for prepared in prepared_pages]
 
@@ -179,7 +179,7 @@ class _PreparedPage(NamedTuple):
     """One page of one installation, and its floor, ready to be measured."""
 
     floor: Call
-    own: Call
+    request: Call
     statements: int
     size: int
 

@@ -14,20 +14,20 @@ from app.kernel.core.actor import Actor
 from app.meetings.agenda.models import Meeting
 
 
-class By(TypedDict):
+class ActorArgs(TypedDict):
     """The session and actor arguments of a service call."""
 
     session: Session
     actor: Actor
 
 
-class MeetingArgs(By):
+class MeetingArgs(ActorArgs):
     """Service arguments for an action on a meeting."""
 
     meeting: Meeting
 
 
-class ApplicationArgs(By):
+class ApplicationArgs(ActorArgs):
     """Service arguments for an action on an application."""
 
     application_id: int

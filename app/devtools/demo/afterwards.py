@@ -133,11 +133,14 @@ def _correct_and_republish(player: Player) -> None:
         player.session, ITEMS["annual_report"].heading, _S.FINAL
     )
     with _frozen_after_attestation(player, meeting, _CORRECTED_AFTER):
-        correction_args: dict[str, Any] = {"number": paragraph.number, "wanted": _ERROR}
+        correction_args: dict[str, Any] = {"number": paragraph.number, "request": _ERROR}
         prepared = corrections.prepare_correction(**player.cast.on(meeting), **correction_args)
         credentials = {"password": seed_people.PASSWORD, "code": seed_people.current_totp_code()}
         corrections.sign_correction(
-            **player.cast.on(meeting), **correction_args, sha256=prepared.sha256, strong=credentials
+            **player.cast.on(meeting),
+            **correction_args,
+            sha256=prepared.sha256,
+            credentials=credentials,
         )
         _publish_minutes(player, meeting)
 

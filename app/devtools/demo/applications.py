@@ -211,7 +211,7 @@ class ApplicationPlayer:
             day = received_on + timedelta(days=_PROPOSED)
             self.propose(application, day, plan.proposal, share=plan.share, reasons=plan.reasons)
 
-    def place(self, key: str, meeting: Meeting) -> None:
+    def put_on_agenda(self, key: str, meeting: Meeting) -> None:
         """Put a prepared application on the agenda of a meeting, with its papers."""
         application, plan = self.made.get(key) or self.prepare(key), self.plans.get(key)
         brief = briefs.make_brief(**self.cast.about(application))
@@ -223,7 +223,7 @@ class ApplicationPlayer:
             papers=[MatterPaper(f"Beredningsunderlag, {application.name}", brief.id)],
         )
 
-    def state(self, key: str) -> None:
+    def record_ruling(self, key: str) -> None:
         """Record the board's ruling on a demo application in its meeting's §."""
         application, plan = self.made[key], self.plans.get(key)
         kind = db.or_404(plan.decision) if plan else DecisionKind.GRANT
@@ -380,7 +380,7 @@ class ApplicationPlayer:
             proposals.save_proposal(
                 **self.cast.about(application),
                 version=0,
-                wanted=Ruling(
+                proposed_ruling=Ruling(
                     kind, amounts=self.compute_amounts(application, share), reasons=reasons
                 ),
             )

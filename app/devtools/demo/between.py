@@ -46,7 +46,7 @@ def play_between_meetings(cast: Cast, today: date) -> None:
         kind=ItemKind.DECISION,
         heading="Insatser för föräldralediga som saknar arbete",
         background="Flera ledamöter har fått frågan från kommunernas socialtjänst.",
-        told=f"Föreslaget av {cast.people['karin'].name}",
+        source_label=f"Föreslaget av {cast.people['karin'].name}",
     )
     drafting = select(Meeting).where(Meeting.state == MeetingState.DRAFTING)
     for meeting in cast.session.scalars(drafting.order_by(Meeting.held_on).limit(1)):

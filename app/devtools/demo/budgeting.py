@@ -117,7 +117,7 @@ class _BudgetPlayer:
             rules.apply_grants(self.free_team_funds(seed_amounts), granted), paid
         )
         budget_fields = {"amounts": amounts, "comment": comment, "reserved": _SEED["reserved"]}
-        services.save_draft(session, row=row, **budget_fields, **self.budget_args)
+        services.save_draft(session, budget=row, **budget_fields, **self.budget_args)
         return row
 
     def free_team_funds(self, amounts: Amounts) -> Amounts:
@@ -133,7 +133,7 @@ class _BudgetPlayer:
 
     def adopt(self, row: Budget, day: date, reference: str) -> None:
         adopting.record_external_adoption(
-            self.session, row=row, day=day, reference=reference, **self.budget_args
+            self.session, budget=row, day=day, reference=reference, **self.budget_args
         )
 
     def enter_state_contribution(self) -> None:
@@ -219,5 +219,5 @@ def _play_current_year(desk: _BudgetPlayer, today: date) -> None:
             }
             amounts, comment = rules.apply_grants(amounts, granted), desk.seed["revised"]
             budget_fields = {"amounts": amounts, "comment": comment, "reserved": row.reserved}
-            services.save_draft(session, row=row, **budget_fields, **desk.budget_args)
+            services.save_draft(session, budget=row, **budget_fields, **desk.budget_args)
             desk.adopt(row, day, "§ 21")

@@ -82,13 +82,13 @@ def _play_summons(player: Player) -> None:
             cases={_VAGEN_VIDARE: db.or_404(application.case_id)},
         )
     with frozen_on(VAGEN_VIDARE_GROUP_MET_ON + timedelta(days=4)):
-        player.desk.place("vagen", meeting)
+        player.desk.put_on_agenda("vagen", meeting)
     with frozen_on(seed_summons.SENT_ON, 10):
         player.summon(meeting)
     with frozen_on(seed_summons.HELD_ON, 8):
         player.open(meeting)
     with frozen_on(seed_summons.HELD_ON, 13):
-        player.desk.state("vagen")
+        player.desk.record_ruling("vagen")
         player.close(meeting)
     player.finish(meeting, attested_on=seed_summons.HELD_ON + timedelta(days=6))
     player.desk.play_after_decision("vagen", seed_summons.HELD_ON + timedelta(days=10))

@@ -19,7 +19,7 @@ from app.association.organisation.models import (
     Setting,
 )
 from app.devtools import seed_people
-from app.devtools.demo import ApplicationArgs, By, MeetingArgs
+from app.devtools.demo import ActorArgs, ApplicationArgs, MeetingArgs
 from app.devtools.seed_people import SeedPerson
 from app.funding.applications.models import Application
 from app.funding.approvers.models import ApproverConfirmation
@@ -63,9 +63,9 @@ class Cast:
     director: Actor
 
     @property
-    def office(self) -> By:
+    def office(self) -> ActorArgs:
         """Return the session and actor arguments for a service call by the director."""
-        return By(session=self.session, actor=self.director)
+        return ActorArgs(session=self.session, actor=self.director)
 
     def on(self, meeting: Meeting) -> MeetingArgs:
         """Return the director's service arguments for a meeting."""

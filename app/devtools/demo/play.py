@@ -107,7 +107,7 @@ class Player:
         """Put the matters on the agenda, each with its case and a paper."""
         for item in demo.items:
             if item.application:
-                self.desk.place(item.application, meeting)
+                self.desk.put_on_agenda(item.application, meeting)
             else:
                 self._add_agenda_item(meeting, item)
 
@@ -178,7 +178,7 @@ class Player:
     def _decide(self, demo: DemoMeeting, meeting: Meeting) -> None:
         """Let the office write what the board decides about applications, and close the meeting."""
         for key in demo.applications:
-            self.desk.state(key)
+            self.desk.record_ruling(key)
         meeting_events.play_meeting_events(self.cast, meeting, demo.days)
         self.close(meeting, {item.heading: "\n".join(item.dispatch_to) for item in demo.items})
 

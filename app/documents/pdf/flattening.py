@@ -201,8 +201,8 @@ def _flatten_fields(pdf: pikepdf.Pdf) -> None:
         )
         page.obj.Annots = pikepdf.Array(fields)
     pdf.flatten_annotations("screen")
-    for page, kept in zip(pdf.pages, other_annotations_by_page, strict=True):
-        page.obj.Annots = pikepdf.Array(kept)
+    for page, other_annotations in zip(pdf.pages, other_annotations_by_page, strict=True):
+        page.obj.Annots = pikepdf.Array(other_annotations)
 
 
 def _generate_appearances(content: bytes) -> bytes:

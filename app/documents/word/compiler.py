@@ -182,18 +182,18 @@ def _write_container(_paths: ValuePaths, steps: list[Step], state: RenderState) 
 
 def _write_table(_paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
     """Write a table, or omit it if it ends up with only header rows."""
-    outer, state.kept, start = state.kept, False, len(state.out)
+    outer, state.has_data_row, start = state.has_data_row, False, len(state.out)
     run_steps(steps, state)
-    if not state.kept:
+    if not state.has_data_row:
         del state.out[start:]
-    state.kept = outer
+    state.has_data_row = outer
 
 
 def _write_row(_paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
     """Write a template row and record whether it produced any output."""
     start = len(state.out)
     run_steps(steps, state)
-    state.kept = state.kept or len(state.out) > start
+    state.has_data_row = state.has_data_row or len(state.out) > start
 
 
 # Handlers for "open" instructions. Each decides whether and how often its nested steps run.

@@ -230,7 +230,7 @@ class RenderState:
     bound: dict[str, Mapping[str, Value] | None] = field(default_factory=dict)
     index: dict[str, int] = field(default_factory=dict)
     line: str | None = None  # the current line of a text that is split into paragraphs
-    kept: bool = False  # whether the current table has a data row
+    has_data_row: bool = False  # whether the current table has a data row
     pictures: int = 0
     lists: dict[str, dict[int, int]] = field(default_factory=dict)
     new_lists: list[NewList] = field(default_factory=list)

@@ -108,7 +108,7 @@ class Book(Base):
         return section if section in NOTE_SECTIONS and self.parsed.names.get(key) else None
 
     @property
-    def called(self) -> str:
+    def display_name(self) -> str:
         """A Swedish label such as "bokföringen för 2024"."""
         return f"bokföringen för {format_period(self.ends_on)}" if self.ends_on else self.filename
 

@@ -76,7 +76,10 @@ def bring() -> ViewResponse:
             with db.transaction() as session:
                 book = services.add_book(session, actor=require_actor(), upload=uploaded)
             if duplicate := queries.find_duplicate_in_use(db.session(), book):
-                flash(f"Samma fil är redan inläst, och används som {duplicate.called}.", "warning")
+                flash(
+                    f"Samma fil är redan inläst, och används som {duplicate.display_name}.",
+                    "warning",
+                )
             return _redirect_to_next_step(book)
     return _render_index(form)
 
@@ -163,7 +166,9 @@ def place(book_id: int) -> ViewResponse:
     )
     if changed_books is not None:
         if changed_books:
-            book_names = join_words(sorted({other_book.called for other_book in changed_books}))
+            book_names = join_words(
+                sorted({other_book.display_name for other_book in changed_books})
+            )
             flash(f"Kopplingen är ändrad också i {book_names}.", "info")
         if unplaced_count := len(book.unplaced):
             flash(
@@ -283,7 +288,7 @@ def use(book_id: int) -> ViewResponse:
     book = _run_book_service(services.use_book, book_id)
     day = db.or_404(book.ends_on)
     return flash_and_redirect(
-        f"{capfirst(book.called)} används nu.", ".year", year=day.year, till=day
+        f"{capfirst(book.display_name)} används nu.", ".year", year=day.year, till=day
     )
 
 
@@ -327,14 +332,14 @@ _YEAR = "/<int(min=2000, max=2100):year>"
 
 
 @dataclass(frozen=True, slots=True)
-class _Shown:
+class _YearSelection:
     """The selected outcome and its comparison (``years``), and all the year's outcomes."""
 
     years: list[outcome.BookOutcome]
     others: list[outcome.BookOutcome]
 
     @classmethod
-    def from_request(cls, year: int) -> "_Shown":
+    def from_request(cls, year: int) -> "_YearSelection":
         """Select a year's outcome by the ``till`` argument, and one to compare it with."""
         outcomes_by_end = queries.map_outcomes_by_end_date(db.session(), [year - 1, year])
         year_outcomes = {
@@ -371,7 +376,7 @@ def _outcome_url(endpoint: str, book_outcome: outcome.BookOutcome, **values: Any
     )
 
 
-def _build_year_tables(selection: _Shown) -> list[Table]:
+def _build_year_tables(selection: _YearSelection) -> list[Table]:
     session, book_outcome = db.session(), selection.years[0]
     tables = book_tables.build_statement_tables(
         selection.years,
@@ -386,7 +391,7 @@ def _build_year_tables(selection: _Shown) -> list[Table]:
 @requires(SEE_BOOKS)
 def year(year: int) -> ViewResponse:
     """Show the year line by line; ``till`` picks one of its part-year books."""
-    session, selection = db.session(), _Shown.from_request(year)
+    session, selection = db.session(), _YearSelection.from_request(year)
     pending_book = queries.find_pending_book(session, year)
     if not selection.years:
         next_outcome = queries.find_outcome(session, year + 1)
@@ -427,7 +432,7 @@ def year(year: int) -> ViewResponse:
 @requires(SEE_BOOKS)
 def workbook(year: int) -> ViewResponse:
     """Download the year's tables and every account's placement as an Excel file."""
-    selection = _Shown.from_request(year)
+    selection = _YearSelection.from_request(year)
     book_outcome = db.or_404(next(iter(selection.years), None))
     title = f"Bokföring {outcome.format_period(book_outcome.ends_on)}"
     tables = [*_build_year_tables(selection), book_tables.build_posts_table(book_outcome)]
@@ -481,7 +486,7 @@ def _render_accounts_page(
     *,
     equity: bool = False,
 ) -> ViewResponse:
-    selection = _Shown.from_request(year)
+    selection = _YearSelection.from_request(year)
     if not selection.years:
         return render_template(
             "finance/books/no_year.html", year=year, waiting=None, unconfirmed=None

@@ -174,7 +174,7 @@ def confirm_period(
         ", med hela året före som jämförelsetal" if book.previous_year_confirmed else ""
     )
     _record_audit(
-        session, actor, book, "confirm", f"angav att filen är {book.called}{comparison_note}"
+        session, actor, book, "confirm", f"angav att filen är {book.display_name}{comparison_note}"
     )
     if book.state is BookState.PLACED and book.new:
         _transition_book(
@@ -225,7 +225,9 @@ def _set_placement(
 
 def _mark_placed_if_complete(session: Session, actor: Actor, book: Book) -> None:
     if book.state is BookState.READ and not book.new:
-        _transition_book(session, actor, book, BookEvent.PLACE, f"har kopplat allt i {book.called}")
+        _transition_book(
+            session, actor, book, BookEvent.PLACE, f"har kopplat allt i {book.display_name}"
+        )
 
 
 def place_accounts(
@@ -338,7 +340,7 @@ def use_book(session: Session, *, actor: Actor, book: Book, version: int) -> Non
         _transition_book(
             session, actor, replaced_book, BookEvent.REPLACE, f"ersatte filen med {book.filename}"
         )
-    _transition_book(session, actor, book, BookEvent.USE, f"började använda {book.called}")
+    _transition_book(session, actor, book, BookEvent.USE, f"började använda {book.display_name}")
 
 
 def withdraw_book(session: Session, *, actor: Actor, book: Book, version: int) -> None:
@@ -346,7 +348,9 @@ def withdraw_book(session: Session, *, actor: Actor, book: Book, version: int) -
     _lock_books(session, book, version)
     days = [book.ends_on or date.min, *_days_read_from_comparison(session, book)]
     _require_no_locked_document(session, days)
-    _transition_book(session, actor, book, BookEvent.WITHDRAW, f"slutade använda {book.called}")
+    _transition_book(
+        session, actor, book, BookEvent.WITHDRAW, f"slutade använda {book.display_name}"
+    )
 
 
 def remove_book(session: Session, *, actor: Actor, book: Book, version: int) -> None:
@@ -417,7 +421,7 @@ def remove_line(session: Session, *, actor: Actor, row: OwnLine) -> None:
         for book in queries.list_books(session)
         if key in {placement.line for placement in book.placements}
     ]
-    used_in = [book.called for book in books]
+    used_in = [book.display_name for book in books]
     if budget := budget_queries.name_budget_using_line(session, key):
         used_in.append(budget)
     if used_in:

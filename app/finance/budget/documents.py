@@ -75,7 +75,7 @@ def build_request_context(
     """Build the MEDLEMSBIDRAG template context for one member's contribution request."""
     shares, (ore, _) = (
         queries.list_member_shares(contribution_year),
-        request.asked[member.member_id],
+        request.by_member[member.member_id],
     )
     adoption_text = queries.describe_adoption(session, contribution_year.year)
     association_details = build_letterhead(organisation.get_association(session))

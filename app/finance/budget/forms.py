@@ -62,7 +62,7 @@ class BudgetForm(EditForm):
     def _read_yearly_amounts(self, field_names: Iterable[str]) -> tuple[int, ...]:
         return tuple(self[name].data or 0 for name in field_names)
 
-    def typed(self) -> dict[str, Any]:
+    def read_draft(self) -> dict[str, Any]:
         """Return the entered amounts, reserved rows and comment; set errors on bad new rows."""
         amounts = {
             item: self._read_yearly_amounts(map(item.field, plan.YEAR_OFFSETS))

@@ -319,7 +319,7 @@ def _run_checks(
 def _check_placements(session: Session, year_books: Books) -> Iterator[domain.FailedCheck]:
     book_ids = {outcome.book_id for outcome in (year_books.now, year_books.before) if outcome}
     for book, suggestions in books.find_books_to_review(session, year_books.now.year, book_ids):
-        yield checks.build_placement_warning(book.called, f"{book.place}/konton", suggestions)
+        yield checks.build_placement_warning(book.display_name, f"{book.place}/konton", suggestions)
 
 
 def _list_missing_inputs(

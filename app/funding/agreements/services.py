@@ -572,7 +572,7 @@ def welcome_owner(
         given_name, _, family_name = contact.name.rpartition(" ")
         colleague = Colleague(given_name, family_name, contact.email)
         person = services.ensure_applicant_login(
-            session, actor=actor, colleague=colleague, link_of=build_login_link
+            session, actor=actor, colleague=colleague, build_link=build_login_link
         )
         services.add_collaborator(session, actor, application, person, WriterPart.SUBMIT)
     if application.topic is Topic.CANCEL:

@@ -111,11 +111,11 @@ def queue_emails(
     if build_application_url(application) in email.text:
         note = render_text("funding/applications/email/_login_needed.txt")
         without_access = email.with_paragraphs(note)
-    seen: set[str] = set()
+    queued_addresses: set[str] = set()
     for recipient in list_recipients(session, application) if to is None else to:
-        if not recipient.email or recipient.email.lower() in seen:
+        if not recipient.email or recipient.email.lower() in queued_addresses:
             continue
-        seen.add(recipient.email.lower())
+        queued_addresses.add(recipient.email.lower())
         queue_rendered(
             session,
             without_access if recipient.named_only else email,
@@ -126,4 +126,4 @@ def queue_emails(
             subject_id=application.id,
             attachments=attachments,
         )
-    return len(seen)
+    return len(queued_addresses)

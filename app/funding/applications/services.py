@@ -239,7 +239,7 @@ def ensure_applicant_login(
     *,
     actor: Actor | None,
     colleague: Colleague,
-    link_of: Callable[[str], str],
+    build_link: Callable[[str], str],
     self_service: bool = False,
 ) -> Person:
     """Find or create a person, seat them as applicant, and invite them if they lack a login.
@@ -251,7 +251,7 @@ def ensure_applicant_login(
     ensure_applicant_seat(session, actor, person.id)
     if person.user is None or not person.user.is_activated:
         people.invite(
-            session, actor=actor, person_id=person.id, email=colleague.email, link_of=link_of
+            session, actor=actor, person_id=person.id, email=colleague.email, build_link=build_link
         )
     return person
 

@@ -1,4 +1,4 @@
-"""The e-mails that tell every approver of a new or changed login."""
+"""E-mails that notify the approvers of a new or changed login."""
 
 from collections.abc import Sequence
 

@@ -10,7 +10,7 @@ from app.funding.agreements.domain import USUAL_TERMS
 from app.funding.applications.documents import Context, build_header, number_cells
 from app.funding.applications.domain.form import Field, FieldType, Section
 from app.funding.applications.domain.tailoring import (
-    Start,
+    FormPreset,
     TailoredForm,
     list_requested_attachments,
 )
@@ -45,7 +45,7 @@ def build_blank_form_context(session: Session, form: TailoredForm, call: Call | 
     """Build the ANSOKNINGSBLANKETT template data for a blank application form."""
     closes_on = call.closes_on if call else None
     reports = f"Rapporter till förbundet: {RHYTHM_WORDS[form.reports].lower()}."
-    terms = "" if form.start is Start.IDEA else f"{form.terms or USUAL_TERMS}\n{reports}"
+    terms = "" if form.start is FormPreset.IDEA else f"{form.terms or USUAL_TERMS}\n{reports}"
     heading = mask_call(session, call).title if call else "Ansökan om medfinansiering"
     return {
         # Not today: the same questions give the same bytes, by which their PDF is found.

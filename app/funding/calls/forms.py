@@ -6,7 +6,7 @@ from flask_wtf.file import FileField, FileRequired
 from wtforms import BooleanField, RadioField
 from wtforms.validators import InputRequired
 
-from app.funding.applications.domain.tailoring import START_WORDS, Start
+from app.funding.applications.domain.tailoring import START_WORDS, FormPreset
 from app.funding.calls.services import CallFacts
 from app.kernel.http.forms import (
     DateField,
@@ -77,7 +77,7 @@ class NewCallForm(CallForm):
     start = RadioField(
         "Formulär",
         choices={str(start): words for start, words in START_WORDS.items()},
-        default=str(Start.WHOLE),
+        default=str(FormPreset.WHOLE),
     )
 
 

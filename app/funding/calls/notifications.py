@@ -11,12 +11,12 @@ from app.kernel.core import clock
 from app.kernel.mail.templating import queue_rendered, render_email
 
 
-def queue_sign_up(session: Session, sign_up: SignUp, *, link: str, known: bool) -> None:
-    """Send the only copy of the one-time link, or the login page if the address is ``known``."""
+def queue_sign_up(session: Session, sign_up: SignUp, *, link: str, has_account: bool) -> None:
+    """Send the only copy of the one-time link, or the login page to an existing account."""
     email = render_email(
         "funding/calls/email/sign_up.txt",
         title=mask_call(session, sign_up.call).title,
-        has_account=known,
+        has_account=has_account,
         link=link,
         last_day=clock.local_date(sign_up.expires_at),
     )

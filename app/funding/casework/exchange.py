@@ -131,19 +131,19 @@ class _EarlierApplicationReference(exchange.Reference):
 
     shape: exchange.Json = BODY.shape
 
-    def serialize(self, file: transfer.Exporter, own: Any) -> str:
+    def serialize(self, file: transfer.Exporter, row_id: Any) -> str:
         """Return the application's case number."""
-        number = select(Case.number).join(models.Application).where(models.Application.id == own)
+        number = select(Case.number).join(models.Application).where(models.Application.id == row_id)
         return file.session.scalars(number).one()
 
-    def check_in_database(self, file: exchange.ValidationContext, given: Any) -> str | None:
+    def check_in_database(self, file: exchange.ValidationContext, reference: Any) -> str | None:
         """Return an error message if the referenced application is not in this database."""
-        application_id = file.session.scalar(_select_id_by_case_number(given))
-        return None if application_id else f"ansökan {given} finns inte här. Läs in den först."
+        application_id = file.session.scalar(_select_id_by_case_number(reference))
+        return None if application_id else f"ansökan {reference} finns inte här. Läs in den först."
 
-    def resolve(self, file: transfer.Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def resolve(self, file: transfer.Importer, reference: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the referenced application's id in this database."""
-        return int(file.session.scalars(_select_id_by_case_number(given)).one())
+        return int(file.session.scalars(_select_id_by_case_number(reference)).one())
 
 
 def _select_id_by_case_number(number: str) -> Any:
@@ -153,10 +153,10 @@ def _select_id_by_case_number(number: str) -> Any:
 class _RecordReference(exchange.InlineReference):
     """A reference to a record in the application's case, registered here without hooks."""
 
-    def resolve(self, file: transfer.Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def resolve(self, file: transfer.Importer, reference: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the record with these facts, or of a new one."""
         case = ONE_CASE.resolve(file, file.document["application"]["case"], None)
-        facts = deserialize_row(RECORD, given)
+        facts = deserialize_row(RECORD, reference)
         for record in register_queries.list_records(file.session, case):
             if (record.content, record.dated) == (facts["content"], facts["dated"]):
                 return record.id
@@ -179,7 +179,7 @@ def _build_child_part(model: Any, *order: str, **options: Any) -> exchange.FileP
 
 APPLICATION = exchange.Format(
     name="klubba-application",
-    what="ansökan",
+    noun="ansökan",
     title="Application",
     about=(
         "One application for co-financing with its answers, files, submissions, completions, "
@@ -189,7 +189,7 @@ APPLICATION = exchange.Format(
         "The file is UTF-8 with sorted keys."
     ),
     key="application",
-    root=exchange.FilePart(model=models.Application, left=_OMITTED_COLUMNS),
+    root=exchange.FilePart(model=models.Application, omitted=_OMITTED_COLUMNS),
     parts={
         # The §§ about the case as they were attested: only one of them can decide (rule DEC).
         "recorded_decisions": exchange.FilePart(
@@ -228,7 +228,7 @@ APPLICATION = exchange.Format(
             "round",
             "stage",
             "id",
-            left=_OMITTED_COLUMNS,
+            omitted=_OMITTED_COLUMNS,
             parts={
                 "lines": exchange.FilePart(
                     model=GrantLine, parent="decision_id", order=("year", "position")
@@ -239,7 +239,7 @@ APPLICATION = exchange.Format(
         "agreements": _build_child_part(
             Agreement,
             "number",
-            left=_OMITTED_COLUMNS,
+            omitted=_OMITTED_COLUMNS,
             parts={
                 "reports": exchange.FilePart(
                     model=AgreementReport, parent="agreement_id", order=("due_on",)

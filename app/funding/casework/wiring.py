@@ -8,7 +8,7 @@ from app.funding.applications import policies
 from app.funding.casework import cli
 from app.funding.casework.queries.tasks import select_unregistered_case_ids
 from app.funding.casework.routes import applicant_page, intake, lists, open_data, tasks, workspace
-from app.funding.casework.services.reminders import awaited
+from app.funding.casework.services.reminders import list_awaited
 from app.kernel.core import hooks
 from app.kernel.http import menu
 from app.kernel.http.authz import PUBLIC
@@ -25,7 +25,7 @@ def init_app(app: Flask) -> None:
     hooks.tasks.subscribe(tasks.list_handling_tasks)
     hooks.tasks.subscribe(tasks.list_post_decision_tasks)
     hooks.tasks.subscribe(tasks.list_applicant_tasks)
-    reminders.awaited.subscribe(awaited)
+    reminders.awaited.subscribe(list_awaited)
     menu.add_item(
         app,
         "Ansökningar",

@@ -29,7 +29,7 @@ class BreakdownForm(InlineConflictForm):
     first_year = WholeNumberField("Första år", _YEAR)
     last_year = WholeNumberField("Sista år", _YEAR)
 
-    def choice(self, before: domain.BreakdownChoice) -> domain.BreakdownChoice:
+    def to_choice(self, before: domain.BreakdownChoice) -> domain.BreakdownChoice:
         """Return the breakdown updated with the form's input."""
         return replace(
             before,
@@ -68,7 +68,7 @@ def edit(key: str) -> ViewResponse:
     if choice.listing is domain.Listing.REFERRER:
         del form.common
     if form.validate_on_submit() and form.run_service(
-        services.save_breakdown, actor=require_actor(), choice=form.choice(choice)
+        services.save_breakdown, actor=require_actor(), choice=form.to_choice(choice)
     ):
         return flash_and_redirect("Alternativet är sparat.", "figures.index")
     return form.render(

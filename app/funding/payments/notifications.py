@@ -18,8 +18,8 @@ from app.kernel.mail.templating import Email, render_email, render_text
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
 
-_TO_CHANGE = timedelta(days=14)
-_TO_APPROVE = timedelta(days=5)
+_TIME_TO_CHANGE = timedelta(days=14)
+_TIME_TO_APPROVE = timedelta(days=5)
 
 
 def _build_account_path(initiative: Initiative) -> str:
@@ -35,7 +35,7 @@ def queue_to_owner(session: Session, initiative: Initiative, email: Email) -> No
 
 
 def _list_payees(session: Session, request: PaymentRequest) -> list[tuple[str, str]]:
-    """List the owner's side, and a former owner's if the request is to be paid to it."""
+    """List the owner's contacts, and a former owner's if the request is to be paid to it."""
     former = [
         (person.name, person.email) for person in queries.list_former_payees(session, request)
     ]
@@ -61,7 +61,7 @@ def _build_approval_request(
 
 
 def queue_approval_request(session: Session, request: PaymentRequest) -> None:
-    """Ask those who can take the request's next step."""
+    """E-mail the approvers who can take the request's next step."""
     queue_reminder_email(session, _build_approval_request(session, request), request.initiative)
 
 
@@ -101,7 +101,7 @@ def _build_change_reminder(
     return ReminderEmail(_list_payees(session, request), email)
 
 
-def _await_request(session: Session, request: PaymentRequest, today: date) -> Awaited:
+def _build_awaited_request(session: Session, request: PaymentRequest, today: date) -> Awaited:
     is_returned = request.state is RequestState.RETURNED
     since = (request.returned_on if is_returned else request.checked_on) or today
     if is_returned:
@@ -115,18 +115,18 @@ def _await_request(session: Session, request: PaymentRequest, today: date) -> Aw
         thing=f"{'ändringen' if is_returned else 'attesten'} av rekvisition {request.number}",
         who=" eller ".join(names),
         since=since,
-        due_on=since + (_TO_CHANGE if is_returned else _TO_APPROVE),
+        due_on=since + (_TIME_TO_CHANGE if is_returned else _TIME_TO_APPROVE),
         days=(0, 7),
         place=request.place,
-        letter=partial(build_reminder, session, request),
-        filed=request.initiative,
+        build_email=partial(build_reminder, session, request),
+        filed_under=request.initiative,
     )
 
 
 def list_awaited(session: Session, today: date) -> list[Awaited]:
     """List the changes, approvals and repayments that someone is to be reminded of."""
     requests = [
-        _await_request(session, request, today)
+        _build_awaited_request(session, request, today)
         for request in queries.list_requests_in_states(
             session, {RequestState.RETURNED, RequestState.CHECKED}
         )
@@ -142,8 +142,8 @@ def list_awaited(session: Session, today: date) -> list[Awaited]:
             due_on=claim.due_on,
             days=(7, 21),  # the office learns of a payment some days after it is made
             place=_build_account_path(claim.initiative),
-            letter=partial(_build_claim_reminder, session, claim),
-            filed=claim.initiative,
+            build_email=partial(_build_claim_reminder, session, claim),
+            filed_under=claim.initiative,
         )
         for claim in queries.list_outstanding_claims(session)
     ]

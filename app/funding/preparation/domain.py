@@ -181,21 +181,21 @@ def validate_due_date(
 
 
 def can_see_opinions(
-    *, unbound: bool, own: Sequence[OpinionState], others_open: bool, decided: bool = False
+    *, unbound: bool, own_states: Sequence[OpinionState], others_open: bool, decided: bool = False
 ) -> bool:
     """Return whether a person may see the organisations' opinions (rule PREP).
 
-    ``unbound`` is for those who give no opinion at all: the office, the auditor, the board. ``own``
-    are the states of the person's own organisations' opinions; a group member who speaks for none
-    of them waits until nobody is left to influence (``others_open``). A person who has declared a
-    recusal has no part in the matter before it is ``decided`` (rule K12).
+    ``unbound`` is for those who give no opinion at all: the office, the auditor, the board.
+    ``own_states`` are the states of the person's own organisations' opinions; a group member who
+    speaks for none of them waits until nobody is left to influence (``others_open``). A person who
+    has declared a recusal has no part in the matter before it is ``decided`` (rule K12).
     """
     if unbound:
         return True
-    if OpinionState.RECUSED in own and not decided:
+    if OpinionState.RECUSED in own_states and not decided:
         return False
-    if own:
-        return OpinionState.OPEN not in own
+    if own_states:
+        return OpinionState.OPEN not in own_states
     return not others_open
 
 

@@ -27,7 +27,7 @@ class ReportActionForm(VersionForm):
 
     reason = LongTextField("Skäl", limit=2_000)
 
-    def asks(self, label: str) -> None:
+    def require_reason(self, label: str) -> None:
         """Label the reason field for this action, and show it as required."""
         self.reason.label.text = label
         self.reason.flags.optional = False

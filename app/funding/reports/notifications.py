@@ -1,4 +1,4 @@
-"""E-mails to those who report, and when they are reminded (rule LATE).
+"""E-mails about progress reports, and the schedule of reminders (rule LATE).
 
 The e-mails hold no figures and nothing that was written in a report.
 """
@@ -29,7 +29,7 @@ def build_report_path(initiative: Initiative, number: int) -> str:
     return f"/insatser/{initiative.id}/rapporter/{number}"
 
 
-def _address_to_owner(
+def _build_owner_email(
     session: Session, initiative: Initiative, period: Period, email: Email
 ) -> ReminderEmail:
     people = queries.list_initiative_recipients(session, initiative)
@@ -42,7 +42,7 @@ def _build_reminder(
     email = render_email(
         "funding/reports/email/reminder.txt", initiative=initiative, period=period, today=today
     )
-    return _address_to_owner(session, initiative, period, email)
+    return _build_owner_email(session, initiative, period, email)
 
 
 def queue_accepted(session: Session, initiative: Initiative, report: ProgressReport) -> None:
@@ -50,7 +50,7 @@ def queue_accepted(session: Session, initiative: Initiative, report: ProgressRep
         "funding/reports/email/accepted.txt", initiative=initiative, period=report.period
     )
     queue_reminder_email(
-        session, _address_to_owner(session, initiative, report.period, email), initiative
+        session, _build_owner_email(session, initiative, report.period, email), initiative
     )
 
 
@@ -63,14 +63,14 @@ def queue_returned(session: Session, initiative: Initiative, report: ProgressRep
         remark=report.remark,
     )
     queue_reminder_email(
-        session, _address_to_owner(session, initiative, report.period, email), initiative
+        session, _build_owner_email(session, initiative, report.period, email), initiative
     )
 
 
 def queue_extension(
     session: Session, initiative: Initiative, report: ProgressReport, reason: str
 ) -> None:
-    """Tell the owner the new last day."""
+    """Notify the owner of the new deadline."""
     email = render_email(
         "funding/reports/email/extended.txt",
         initiative=initiative,
@@ -79,12 +79,12 @@ def queue_extension(
         remark=reason,
     )
     queue_reminder_email(
-        session, _address_to_owner(session, initiative, report.period, email), initiative
+        session, _build_owner_email(session, initiative, report.period, email), initiative
     )
 
 
-_AHEAD = 30  # days before its last day that a report is something to do
-_TO_CORRECT = timedelta(days=7)  # from sending back to reminding
+_DAYS_AHEAD = 30  # a report becomes a task this many days before its deadline
+_TIME_TO_CORRECT = timedelta(days=7)  # from sending back to reminding
 
 
 def list_awaited(session: Session, today: date) -> list[Awaited]:
@@ -93,7 +93,7 @@ def list_awaited(session: Session, today: date) -> list[Awaited]:
 
 
 def iter_awaited(session: Session, schedules: Iterable[Schedule], today: date) -> Iterator[Awaited]:
-    """Yield one for each initiative, so that an owner who is far behind gets one e-mail."""
+    """Yield one report per initiative, so that an owner who is far behind gets one e-mail."""
     charter = organisation.get_charter(session)
     before, after = charter.report_days_before, charter.report_days_after
     for schedule in schedules:
@@ -102,14 +102,14 @@ def iter_awaited(session: Session, schedules: Iterable[Schedule], today: date) -
             continue
         returned_on = None if period.unsent else schedule.rows[period.number].returned_on
         due_on = period.deadline
-        # The days of those that wait behind it count too, or one missing report would silence all.
+        # Later overdue reports add their reminder days, or one missing report would silence all.
         deadlines = [report.deadline for report in schedule.periods if report.owed]
         days = [(day - due_on).days + step for day in deadlines for step in (-before, 0, after)]
         if returned_on:
-            days.append((returned_on + _TO_CORRECT - due_on).days)
+            days.append((returned_on + _TIME_TO_CORRECT - due_on).days)
         thing = "slutrapporten" if period.final else period.title.lower()
-        near = period.starts_on <= today and (due_on - today).days <= max(before, _AHEAD)
-        if returned_on or near or period.ends_on < today:
+        is_near = period.starts_on <= today and (due_on - today).days <= max(before, _DAYS_AHEAD)
+        if returned_on or is_near or period.ends_on < today:
             yield Awaited(
                 subject=schedule.initiative,
                 title=schedule.initiative.name,
@@ -119,5 +119,5 @@ def iter_awaited(session: Session, schedules: Iterable[Schedule], today: date) -
                 due_on=due_on,
                 days=days,
                 place=build_report_path(schedule.initiative, period.number),
-                letter=partial(_build_reminder, session, schedule.initiative, period),
+                build_email=partial(_build_reminder, session, schedule.initiative, period),
             )

@@ -92,7 +92,7 @@ class RulingForm(NumbersForm, forms.EditForm):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The input as service arguments."""
-        return {"wanted": self.ruling, "version": self.version.data or 0}
+        return {"proposed_ruling": self.ruling, "version": self.version.data or 0}
 
     def validate(self, extra_validators: Any = None) -> bool:
         """Validate the amounts, showing each error beside its cell (rule PART)."""

@@ -46,7 +46,7 @@ class Finding:
 class Verification:
     """What one verification covered, such as "12 underskrifter", and what it found wrong."""
 
-    what: str
+    scope: str
     findings: tuple[Finding, ...] = ()
 
 
@@ -283,7 +283,7 @@ def verify(session: Session) -> AuditReport:
     started = monotonic()
     verified = [*verify_chain(session), *_run_package_verifications(session)]
     return AuditReport(
-        looked=tuple(check.what for check in verified),
+        looked=tuple(check.scope for check in verified),
         findings=tuple(finding for check in verified for finding in check.findings),
         head=get_head(session),
         milliseconds=round((monotonic() - started) * 1000),

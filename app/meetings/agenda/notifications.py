@@ -117,7 +117,7 @@ def queue_summons(
     meeting: Meeting,
     mailing: Mailing,
     person: Convenee,
-    sent: Summons,
+    summons: Summons,
     reply_link: str = "",
 ) -> OutboxMessage:
     """Queue one person's summons or cancellation, with the document and the calendar part.
@@ -136,7 +136,7 @@ def queue_summons(
         heading=email.subject,
         body=format_body(email, sender=mailing.association, name=person.name),
         subject_type=Summons.__tablename__,
-        subject_id=sent.id,
+        subject_id=summons.id,
         attachments=[to_attachment(mailing.file)] if mailing.file else (),
         calendar=event,
         calendar_method=method,
@@ -160,7 +160,7 @@ def _render_summons(meeting: Meeting, mailing: Mailing, person: Convenee, reply_
 
 
 def _render_cancellation(meeting: Meeting, mailing: Mailing) -> Email:
-    when = _format_known_day(meeting, mailing)
+    when = _format_announced_day(meeting, mailing)
     if meeting.state is MeetingState.CANCELLED:
         return render_email(
             "meetings/agenda/email/cancelled.txt",
@@ -177,10 +177,14 @@ def _render_cancellation(meeting: Meeting, mailing: Mailing) -> Email:
     )
 
 
-def _format_known_day(meeting: Meeting, mailing: Mailing) -> str:
+def _format_announced_day(meeting: Meeting, mailing: Mailing) -> str:
     """Use the date in the summons that people have, if the meeting has been moved since."""
-    known = str(mailing.earlier.get("tid", {}).get("dag", ""))
-    return meeting.day.text if known in {"", format_day_with_weekday(meeting.held_on)} else known
+    announced_day = str(mailing.earlier.get("tid", {}).get("dag", ""))
+    return (
+        meeting.day.text
+        if announced_day in {"", format_day_with_weekday(meeting.held_on)}
+        else announced_day
+    )
 
 
 def _format_time(summons: Mapping[str, Any]) -> str:
@@ -201,20 +205,20 @@ def attach_packet(message: OutboxMessage, packet: FileVersion) -> None:
 
 
 def queue_reminder(
-    session: Session, *, meeting: Meeting, sent: Summons, person: Convenee, link: str
+    session: Session, *, meeting: Meeting, summons: Summons, person: Convenee, link: str
 ) -> None:
     """Remind someone who has not opened the summons."""
     email = render_email(
         "meetings/agenda/email/summons_reminder.txt",
         meeting=meeting,
-        title=sent.data.get("rubrik", "Kallelse"),
-        when=_format_time(sent.data),
+        title=summons.data.get("rubrik", "Kallelse"),
+        when=_format_time(summons.data),
         link=link,
     )
     queue_rendered(
         session,
         email,
-        sender=sent.data.get("forbund", {}).get("namn", ""),
+        sender=summons.data.get("forbund", {}).get("namn", ""),
         address=person.email,
         name=person.name,
         subject_type=REMINDER_SUBJECT_TYPE,

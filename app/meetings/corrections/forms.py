@@ -50,7 +50,7 @@ def read_correction_request(form: CorrectionForm | SignCorrectionForm) -> Correc
         form.was.data or "", form.should_be.data or "", form.reason.data or ""
     )
     ruling = form.ruling.read(form) if form.ruling and form.ruling.is_answered else None
-    if form.ruling and ruling and not ruling.has_same_effect(form.ruling.shown):
+    if form.ruling and ruling and not ruling.has_same_effect(form.ruling.initial):
         form.ruling.check(form, ruling)
         return replace(correction, ruling=ruling)
     return replace(correction, leaves_ruling=bool(form.leaves_ruling.data))

@@ -148,7 +148,7 @@ def review(day: date, number: int) -> ViewResponse:
                 actor=require_actor(),
                 meeting=meeting,
                 number=number,
-                wanted=correction_request,
+                request=correction_request,
             )
             sign_form = SignCorrectionForm(
                 formdata=None,
@@ -178,9 +178,9 @@ def sign(day: date, number: int) -> ViewResponse:
             actor=require_actor(),
             meeting=meeting,
             number=number,
-            wanted=read_correction_request(form),
+            request=read_correction_request(form),
             sha256=form.sha256.data or "",
-            strong=form.credentials,
+            credentials=form.credentials,
         )
     ):
         message = (
@@ -195,7 +195,7 @@ def sign(day: date, number: int) -> ViewResponse:
         actor=require_actor(),
         meeting=meeting,
         number=number,
-        wanted=read_correction_request(form),
+        request=read_correction_request(form),
     )
     form.sha256.data = prepared.sha256
     return _render_review_page(meeting, number, prepared, form)
@@ -245,7 +245,7 @@ def _render_review_page(
         number=number,
         d=prepared.context,
         sha256=prepared.sha256,
-        follows=prepared.wanted.ruling is not None,
+        follows=prepared.request.ruling is not None,
         terms=[pair for pair in request.form.items() if pair[0].startswith(FIELD_PREFIX)],
         has=accounts.load_second_factors(session, require_actor().user_id),
     )

@@ -62,7 +62,7 @@ class PreparedCorrection(NamedTuple):
     sha256: str
     paragraph: Paragraph
     version: MinutesVersion
-    wanted: CorrectionRequest  # as it is worded
+    request: CorrectionRequest  # as it is worded
 
 
 def get_attested_paragraph(
@@ -109,7 +109,7 @@ def _validate_correction(
 
 
 def prepare_correction(
-    session: Session, *, actor: Actor, meeting: Meeting, number: int, wanted: CorrectionRequest
+    session: Session, *, actor: Actor, meeting: Meeting, number: int, request: CorrectionRequest
 ) -> PreparedCorrection:
     """Validate and render a rättelse as it would be signed now; nothing is stored.
 
@@ -128,14 +128,14 @@ def prepare_correction(
         for attendee in own_attendance
     ):
         raise DomainError("correction.recused")
-    wanted = _validate_correction(session, wanted, paragraph, row)
+    request = _validate_correction(session, request, paragraph, row)
     today, next_number = clock.today(), queries.get_last_correction_number(session, meeting.id) + 1
     # The person signs as chair if they chair the body, else as director.
     is_chair = (Role.CHAIR, meeting.body_id) in actor.seats
     context = build_correction_context(
         version,
         row,
-        wanted,
+        request,
         number=next_number,
         made_on=today,
         name=actor.name,
@@ -145,7 +145,7 @@ def prepare_correction(
         session, kinds.RATTELSE, context, build_correction_properties(context, today)
     )
     return PreparedCorrection(
-        next_number, context, rendered.content, rendered.sha256, paragraph, version, wanted
+        next_number, context, rendered.content, rendered.sha256, paragraph, version, request
     )
 
 
@@ -155,14 +155,14 @@ def sign_correction(
     actor: Actor,
     meeting: Meeting,
     number: int,
-    wanted: CorrectionRequest,
+    request: CorrectionRequest,
     sha256: str,
-    strong: Mapping[str, str],
+    credentials: Mapping[str, str],
 ) -> Correction:
     """Sign and store a rättelse of § ``number``; the attested minutes are unchanged (rule UNL).
 
-    ``sha256`` is the hash of the document that the signer read. ``strong`` has the credentials for
-    :func:`confirm_strongly`.
+    ``sha256`` is the hash of the document that the signer read. ``credentials`` has the credentials
+    for :func:`confirm_strongly`.
 
     Raises:
         DomainError: what :func:`prepare` and :func:`confirm_strongly` raise;
@@ -171,13 +171,13 @@ def sign_correction(
     # so that two corrections cannot get the same number
     agenda_queries.lock_meeting(session, meeting.id)
     prepared = prepare_correction(
-        session, actor=actor, meeting=meeting, number=number, wanted=wanted
+        session, actor=actor, meeting=meeting, number=number, request=request
     )
     if prepared.sha256 != sha256:
         raise DomainError("correction.changed")
     statement = f"Jag undertecknar rättelsen av § {number} från den {format_day(meeting.held_on)}"
     assurance = confirm_strongly(
-        session, actor=actor, bound_to=sha256, statement=statement, **strong
+        session, actor=actor, bound_to=sha256, statement=statement, **credentials
     )
     file_version = files.store(
         session,
@@ -195,9 +195,9 @@ def sign_correction(
         paragraph_id=prepared.paragraph.id,
         minutes_version_id=prepared.version.id,
         number=prepared.number,
-        was=prepared.wanted.was,
-        should_be=prepared.wanted.should_be,
-        reason=wanted.reason,
+        was=prepared.request.was,
+        should_be=prepared.request.should_be,
+        reason=request.reason,
         made_by_id=actor.person_id,
         made_by=f"{signature['namn']}, {signature['roll']}",
         made_at=clock.now(),
@@ -208,11 +208,11 @@ def sign_correction(
     session.add(saved_correction)
     session.flush()
     _register_correction(session, actor, meeting, saved_correction, prepared)
-    if wanted.ruling is not None:
+    if request.ruling is not None:
         cause = (
             f"{format_correction_title(saved_correction.number)} av {prepared.context['paragraf']}"
         )
-        ruling_corrected(session, actor, prepared.paragraph.id, wanted.ruling, cause)
+        ruling_corrected(session, actor, prepared.paragraph.id, request.ruling, cause)
     sealing.request_pdf(session, source=file_version, sealed=True)
     return saved_correction
 

@@ -31,7 +31,7 @@ def _register_export_part() -> None:
             parent="meeting_id",
             order=("number",),
             whole=True,  # after the versions, which have to be attested by all
-            left={"sha256": Omitted("the file's own", FILES.sha256)},
+            omitted={"sha256": Omitted("the file's own", FILES.sha256)},
         ),
         since=2,
     )

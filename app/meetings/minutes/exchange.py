@@ -91,13 +91,13 @@ _VERSION = FilePart(
     whole=True,
     # As it happened: nothing is signed that has been unlocked (rule UNL).
     late=("voided_at", "void_reason"),
-    left={"sha256": Omitted("the file's own", FILES.sha256)},
+    omitted={"sha256": Omitted("the file's own", FILES.sha256)},
     parts={
         "signers": FilePart(model=models.Signer, parent="minutes_version_id", least=1),
         "attestations": FilePart(
             model=models.Attestation,
             parent="minutes_version_id",
-            left={"sha256": Omitted("the version's own", lambda _, __, version: version.sha256)},
+            omitted={"sha256": Omitted("the version's own", lambda _, __, version: version.sha256)},
         ),
         "extracts": FilePart(model=models.Extract, parent="minutes_version_id"),
     },
@@ -118,7 +118,7 @@ def _derive_meeting_day(importer: transfer.Importer, meeting: Json, _: object) -
 
 MEETING = Format(
     name="klubba-meeting",
-    what="sammanträdet",
+    noun="sammanträdet",
     title="Meeting",
     about=(
         "One meeting of a body with its agenda, summonses, attendance, minutes, frozen versions, "
@@ -133,7 +133,7 @@ MEETING = Format(
     key="meeting",
     root=FilePart(
         model=Meeting,
-        left={
+        omitted={
             "day": Omitted("named apart from the day's other meetings here", _derive_meeting_day)
         },
         # A notice stays on the board where it was put up; elsewhere the meeting waits for one.
@@ -162,14 +162,14 @@ MEETING = Format(
                 "recipients": FilePart(
                     model=SummonsRecipient,
                     parent="summons_id",
-                    left={"outbox_message_id": Omitted("mail stays where it was sent")},
+                    omitted={"outbox_message_id": Omitted("mail stays where it was sent")},
                 )
             },
         ),
         "minutes": FilePart(
             model=models.Minutes,
             parent="meeting_id",
-            one=True,
+            single=True,
             parts={
                 "adjournments": FilePart(
                     model=models.Adjournment,
@@ -183,7 +183,7 @@ MEETING = Format(
             model=models.Paragraph,
             parent="meeting_id",
             place="position",
-            left={
+            omitted={
                 "series": Omitted("made of the body and the year", _derive_series),
                 "record_id": Omitted("a case's records stay in its register"),
             },

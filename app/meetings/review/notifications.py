@@ -34,8 +34,8 @@ def queue_to_signers(session: Session, actor: Actor | None, version: MinutesVers
             email = render_email(
                 "meetings/review/email/signature_request.txt",
                 version=version,
-                title=_name_minutes(version),
-                meeting=_name_meeting(version.meeting),
+                title=_describe_minutes(version),
+                meeting=_describe_meeting(version.meeting),
                 paragraphs=paragraphs,
                 first_day=first_day,
                 last_day=dates.last_day,
@@ -56,8 +56,8 @@ def queue_reminder(
     dates = minutes.get_attestation_dates(session, version.meeting_id)
     email = render_email(
         "meetings/review/email/signature_reminder.txt",
-        title=_name_minutes(version),
-        meeting=_name_meeting(version.meeting),
+        title=_describe_minutes(version),
+        meeting=_describe_meeting(version.meeting),
         last_day=dates.last_day,
         is_late=dates.late(clock.today()),
         link=_issue_signing_link(session, actor, version, person_id),
@@ -70,8 +70,8 @@ def queue_unlocked(session: Session, version: MinutesVersion, to: tuple[str, str
     email = render_email(
         "meetings/review/email/unlocked.txt",
         version=version,
-        title=_name_minutes(version),
-        meeting=_name_meeting(version.meeting),
+        title=_describe_minutes(version),
+        meeting=_describe_meeting(version.meeting),
     )
     _queue(session, email, version, *to)
 
@@ -81,7 +81,7 @@ def queue_sent_back(
 ) -> None:
     email = render_email(
         "meetings/review/email/sent_back.txt",
-        meeting=_name_meeting(version.meeting),
+        meeting=_describe_meeting(version.meeting),
         signer=signer,
         cause=reason,
         link=_build_editor_url(version.meeting),
@@ -95,7 +95,7 @@ def queue_draft(session: Session, actor: Actor, meeting: Meeting, chair: PersonR
     link = entry_links.issue_link(session, actor=actor, person_id=chair.id, target=target)
     email = render_email(
         "meetings/review/email/draft.txt",
-        meeting=_name_meeting(meeting),
+        meeting=_describe_meeting(meeting),
         sender=actor.name,
         link=link,
     )
@@ -107,7 +107,7 @@ def queue_draft_commented(
 ) -> None:
     email = render_email(
         "meetings/review/email/draft_commented.txt",
-        meeting=_name_meeting(meeting),
+        meeting=_describe_meeting(meeting),
         chair=chair.name,
         link=_build_editor_url(meeting),
     )
@@ -119,7 +119,7 @@ def queue_draft_read(
 ) -> None:
     email = render_email(
         "meetings/review/email/draft_read.txt",
-        meeting=_name_meeting(meeting),
+        meeting=_describe_meeting(meeting),
         chair=chair.name,
         comments=comments,
         link=_build_editor_url(meeting),
@@ -142,13 +142,13 @@ def _queue(
         )
 
 
-def _name_minutes(version: MinutesVersion) -> str:
+def _describe_minutes(version: MinutesVersion) -> str:
     if version.paragraph_id is None:
         return "protokollet"
     return f"{version.data['paragrafer'][0]['nummer']} i protokollet"
 
 
-def _name_meeting(meeting: Meeting) -> str:
+def _describe_meeting(meeting: Meeting) -> str:
     return (
         f"sammanträdet den {ui.long_date(meeting.day)} "
         f"({domain.strip_abbreviation(meeting.body.name)})"

@@ -25,8 +25,8 @@ _DAYS_TO_ANSWER = timedelta(days=90)  # a fullmäktige meets seldom, and not in 
 def build_signature_request(
     session: Session, document: YearDocument, signers: Iterable[Signatory]
 ) -> ReminderEmail:
-    """Also issues a personal link for each signer who has no account yet."""
-    people = [accounts.person(session, signer.person_id) for signer in signers]
+    """Build the request to sign, and issue a personal link for each signer without an account."""
+    people = [accounts.get_person(session, signer.person_id) for signer in signers]
     target = f"{document.path}/skriv-under"
     return ReminderEmail(
         [(person.name, person.email) for person in people],
@@ -43,7 +43,7 @@ def build_signature_request(
 def build_paper_signature_notice(
     session: Session, document: YearDocument, signers: Iterable[Signatory], day: date, by: str
 ) -> ReminderEmail:
-    people = [accounts.person(session, signer.person_id) for signer in signers]
+    people = [accounts.get_person(session, signer.person_id) for signer in signers]
     email = render_email(
         "reporting/annual_report/email/signed_on_paper.txt",
         document=document,
@@ -56,10 +56,10 @@ def build_paper_signature_notice(
 def build_new_version_notice(
     session: Session, document: YearDocument, body_id: int, held_on: date
 ) -> ReminderEmail:
-    """For a board that was summoned with an earlier version of the document."""
+    """Build the e-mail to a board that was summoned with an earlier version of the document."""
     seats = list_seats_on(session, body_id=body_id, day=held_on)
     return ReminderEmail(
-        [(seat.name, accounts.person(session, seat.person_id).email) for seat in seats],
+        [(seat.name, accounts.get_person(session, seat.person_id).email) for seat in seats],
         render_email(
             "reporting/annual_report/email/new_version.txt", document=document, held_on=held_on
         ),
@@ -118,7 +118,7 @@ def _render_discharge_request(session: Session, document: YearDocument) -> str:
 
 
 def build_correction_notice(document: YearDocument, explanation: str) -> ReminderEmail:
-    """For those who were sent the document before its correction began."""
+    """Build the e-mail to earlier recipients of a document that is now being corrected."""
     email = render_email(
         "reporting/annual_report/email/correction.txt",
         document=document,
@@ -134,19 +134,21 @@ def list_awaited(session: Session, _today: date) -> list[Awaited]:
     awaited = []
     for document in queries.list_documents_in_progress(session):
         if document.adopted_on and (signers := queries.list_awaited_signers(session, document)):
-            awaited.append(_await_signatures(session, document, signers, document.adopted_on))
+            awaited.append(
+                _build_awaited_signatures(session, document, signers, document.adopted_on)
+            )
         if document.state is DocumentState.AUDITED:
             answered = {None, *(discharge.member_id for discharge in document.discharges)}
             latest = {row.member_id: row for row in document.sendings if row.audit_id}
             awaited += [
-                _await_discharge(session, document, sending)
+                _build_awaited_discharge(session, document, sending)
                 for member_id, sending in latest.items()
                 if member_id not in answered
             ]
     return awaited
 
 
-def _await_signatures(
+def _build_awaited_signatures(
     session: Session, document: YearDocument, signers: list[Signatory], adopted_on: date
 ) -> Awaited:
     return Awaited(
@@ -156,13 +158,15 @@ def _await_signatures(
         who=join_words(signer.name for signer in signers),
         since=adopted_on,
         due_on=adopted_on + _DAYS_TO_SIGN,
-        letter=lambda _day: build_signature_request(session, document, signers),
+        build_email=lambda _day: build_signature_request(session, document, signers),
         place=document.path,
         days=(0, 7, 14),
     )
 
 
-def _await_discharge(session: Session, document: YearDocument, sending: YearSending) -> Awaited:
+def _build_awaited_discharge(
+    session: Session, document: YearDocument, sending: YearSending
+) -> Awaited:
     return Awaited(
         subject=sending,
         title=document.title,
@@ -170,10 +174,10 @@ def _await_discharge(session: Session, document: YearDocument, sending: YearSend
         who=sending.name,
         since=sending.sent_on,
         due_on=sending.sent_on + _DAYS_TO_ANSWER,
-        letter=partial(_build_discharge_reminder, session, document, sending),
+        build_email=partial(_build_discharge_reminder, session, document, sending),
         place=f"{document.path}/ansvarsfrihet",
         days=(0, 60),
-        filed=document,
+        filed_under=document,
     )
 
 

@@ -96,7 +96,7 @@ class KeyFigureForm(EditForm):
     )
 
     @classmethod
-    def of(cls, question: AskedQuestion, version: int) -> Self:
+    def from_question(cls, question: AskedQuestion, version: int) -> Self:
         """Build the form, prefilled from a question unless it has been submitted."""
         scales = {scale.answers: key for key, scale in catalogue.SCALES.items()}
         has_default_positive = question.positive == _default_positive_count(question.answers)
@@ -228,7 +228,7 @@ class BundleForm(InlineConflictForm):
     unread: Sequence[str] = ()  # of what was pasted
 
     @classmethod
-    def of(
+    def for_group(
         cls, group: Group, questions: Sequence[AskedQuestion], stored_counts: Counts, version: int
     ) -> Self:
         """Build the form for a group's questions, prefilled from a bundle's counts."""

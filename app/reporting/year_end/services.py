@@ -42,7 +42,7 @@ def set_transferred(
     tool, value = _lock_tool(session, name), queries.get_export_value(session, name, year, key)
     if carried is not None and (not carried or carried != value.text):
         raise DomainError("export.changed")
-    if carried != value.kept.carried:
+    if carried != value.office_input.carried:
         _get_or_create_value_row(session, name, year, key).carried = carried
         verb = f"bockade av {carried} som" if carried else "tog bort bocken för"
         _record_audit(session, actor, tool, "ticked", f"{verb} {value.called} {year}")
@@ -53,7 +53,7 @@ def set_own_value(
 ) -> None:
     """Override Klubba's value with the office's own; None restores Klubba's."""
     tool, value = _lock_tool(session, name), queries.get_export_value(session, name, year, key)
-    if own != value.kept.own:
+    if own != value.office_input.override:
         _get_or_create_value_row(session, name, year, key).own = own
         verb = "tog bort det egna värdet" if own is None else "skrev ett eget värde"
         replaced = [(value.field.label, value.text)]

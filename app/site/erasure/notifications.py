@@ -1,4 +1,4 @@
-"""The e-mail that tells the chair of an erasure."""
+"""The e-mail that notifies the chair of an erasure."""
 
 from collections.abc import Sequence
 

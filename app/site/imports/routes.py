@@ -287,7 +287,7 @@ def _describe_duplicate(session: Session, draft_row: _DraftRow) -> str:
     if any(draft_row.faults()) or not drafts.will_be_saved(draft_row.kind.by_name, draft_row.row):
         return ""
     try:
-        return draft_row.kind.known(
+        return draft_row.kind.describe_duplicate(
             SaveContext(session, require_actor(), draft_row.part.name, draft_row.part.content),
             draft_row.row,
         )

@@ -74,7 +74,7 @@ def _load_own_data() -> list[ExportRow]:
 @requires(GIVE_OUT_DATA)
 def about(person_id: int) -> ViewResponse:
     """Let the office export the personal data of a person who has no login."""
-    person = accounts.person(db.session(), person_id)
+    person = accounts.get_person(db.session(), person_id)
     form = Form()
     export_rows: list[ExportRow] = []
     if form.validate_on_submit():

@@ -1,4 +1,4 @@
-"""E-mails to those who subscribe to new decisions."""
+"""E-mails to subscribers to new decisions."""
 
 from sqlalchemy.orm import Session
 
@@ -21,13 +21,15 @@ def queue_notice(
     subscription: Subscription,
     notice: NoticeRow,
     *,
-    address: str,
-    link: str,
+    notice_url: str,
+    unsubscribe_url: str,
     association: str,
 ) -> None:
-    """``address`` is the URL of the notice, and ``link`` the one that ends the subscription."""
     email = render_email(
-        "site/public/email/notice.txt", notice=notice, link=address, unsubscribe_link=link
+        "site/public/email/notice.txt",
+        notice=notice,
+        link=notice_url,
+        unsubscribe_link=unsubscribe_url,
     )
     _queue(session, subscription, email, association)
 

@@ -119,8 +119,8 @@ def queue_notice_emails(session: Session) -> None:
                     session,
                     subscription,
                     notice,
-                    address=notice_url,
-                    link=_build_subscription_url(subscription),
+                    notice_url=notice_url,
+                    unsubscribe_url=_build_subscription_url(subscription),
                     association=name,
                 )
         subscription.told_until = max([since, *(notice.posted_at for notice in notices)])

@@ -53,8 +53,8 @@ class Group(NamedTuple):
     """Kinds that are shown as one filter: its URL key and its labels."""
 
     key: str
-    one: str
-    many: str
+    singular: str
+    plural: str
     kinds: tuple[Kind, ...]
 
 

@@ -50,7 +50,7 @@ class Hit(NamedTuple):
     name: str
     heading: list[TextPiece]
     passage: list[TextPiece]
-    told: SearchDocument
+    document: SearchDocument
 
 
 @pages.get("/sok")
@@ -137,7 +137,7 @@ def _list_filter_choices(
     if len(nonempty_groups) > 1 or chosen:
         for group, number in [(None, sum(counts_by_group.values())), *nonempty_groups]:
             yield {
-                "label": group.many if group else "Allt",
+                "label": group.plural if group else "Allt",
                 "count": number,
                 "href": url_for("search.index", q=text, visa=group.key if group else None),
                 "current": group is chosen,
@@ -156,7 +156,7 @@ def _build_hit(kind: Kind, document: SearchDocument, words: list[WordToken]) -> 
         spans = queries.find_match_spans(body, words)
     excerpt_text = body if spans or not document.note else document.note
     return Hit(
-        "Utkast" if document.draft else document.label or GROUP_OF[kind].one,
+        "Utkast" if document.draft else document.label or GROUP_OF[kind].singular,
         _URL_BUILDERS[kind](document),
         document.name,
         highlight_hits(document.heading, queries.find_match_spans(document.heading, words)),
@@ -174,7 +174,7 @@ def _build_minutes_url(document: SearchDocument) -> str:
     return url_for("minutes.read", day=day, _anchor=f"p{anchor}" if anchor else None)
 
 
-def _call(document: SearchDocument) -> str:
+def _build_call_url(document: SearchDocument) -> str:
     can_manage = MANAGE_CALLS.allows(current_actor())
     return url_for(
         "applications.call" if can_manage else "funding.public_call", call_id=document.id
@@ -222,7 +222,7 @@ _URL_BUILDERS: Mapping[Kind, Callable[[SearchDocument], str]] = {
     Kind.REQUISITION: lambda document: url_for(
         "requisitions.show", initiative_id=document.place[0], number=document.place[1]
     ),
-    Kind.CALL: _call,
+    Kind.CALL: _build_call_url,
     Kind.FILE: _build_file_url,
     Kind.PERSON: lambda document: url_for("accounts.person", person_id=document.id),
     Kind.PUBLISHED: lambda document: url_for(

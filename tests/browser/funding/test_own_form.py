@@ -8,7 +8,7 @@ import docx
 from playwright.sync_api import expect
 
 from app.devtools.seed_applications import VAGEN_VIDARE
-from app.funding.applications.domain.tailoring import Start, build_preset_form, list_sections
+from app.funding.applications.domain.tailoring import FormPreset, build_preset_form, list_sections
 from tests.browser import acts
 from tests.browser.filling import fill_page
 from tests.browser.test_pasting import PASTE
@@ -63,7 +63,7 @@ def test_an_applicant_answers_a_short_form(open_house, clock, tmp_path):
     fatima.press("Läs in svaren")
     fatima.link("Organisation: Organisationsnummer", "Organisation")
     answers = {**VAGEN_VIDARE, "initiative": VAGEN_VIDARE["initiative"] | {"ends_on": "2017-12-31"}}
-    for page in list_sections(build_preset_form(Start.SHORT))[:-1]:
+    for page in list_sections(build_preset_form(FormPreset.SHORT))[:-1]:
         fill_page(fatima, page, answers[page.key])
         fatima.press("Spara och fortsätt")
     expect(fatima.field(QUESTION)).to_have_value("En kollega")

@@ -241,7 +241,7 @@ def ask_passkey() -> ViewResponse:
 @requires(domain.MANAGE_PEOPLE)
 def reset_second_factor(person_id: int) -> ViewResponse:
     """Confirm and then remove a person's second factors."""
-    person = queries.person(db.session(), person_id)
+    person = queries.get_person(db.session(), person_id)
     form = Form()
     if form.run_on_submit(factors.reset_second_factor, person_id=person_id):
         message = f"Tvåstegsinloggningen för {person.name} är återställd."

@@ -45,7 +45,7 @@ def people() -> ViewResponse:
 def person(person_id: int) -> ViewResponse:
     """Show a person's details, assignments, login and history."""
     session = db.session()
-    person_row = queries.person(session, person_id)
+    person_row = queries.get_person(session, person_id)
     entity = queries.get_person_entity(session, person_id)
     return render_template(
         "association/accounts/person.html",
@@ -93,7 +93,7 @@ def _warn_of_shared_address(person_id: int, email: str) -> None:
 @requires(domain.MANAGE_PEOPLE)
 def edit_person(person_id: int) -> ViewResponse:
     """Change what the register says about a person."""
-    person_row = queries.person(db.session(), person_id)
+    person_row = queries.get_person(db.session(), person_id)
     form = PersonForm(obj=person_row)
     if form.validate_on_submit():
         changes: dict[str, Any] = {
@@ -120,7 +120,7 @@ def edit_person(person_id: int) -> ViewResponse:
 @requires(domain.MANAGE_PEOPLE)
 def invite(person_id: int) -> ViewResponse:
     """Invite a person to log in; without a mail server, show the link once."""
-    person_row = queries.person(db.session(), person_id)
+    person_row = queries.get_person(db.session(), person_id)
     form = InviteForm(data={"email": person_row.login_email or person_row.email})
     if form.validate_on_submit() and (
         link := form.run_for_result(
@@ -198,7 +198,7 @@ def forgotten() -> ViewResponse:
 @requires(domain.MANAGE_PEOPLE)
 def close_user(person_id: int) -> ViewResponse:
     """Confirm and then close a person's login."""
-    person_row = queries.person(db.session(), person_id)
+    person_row = queries.get_person(db.session(), person_id)
     form = Form()
     if form.run_on_submit(services.close_user, person_id=person_id):
         message = f"Kontot för {person_row.name} är stängt."
@@ -210,7 +210,7 @@ def close_user(person_id: int) -> ViewResponse:
 @requires(domain.MANAGE_PEOPLE)
 def remove_person(person_id: int) -> ViewResponse:
     """Confirm and then remove a person who was added by mistake."""
-    person_row = queries.person(db.session(), person_id)
+    person_row = queries.get_person(db.session(), person_id)
     form = Form()
     if form.run_on_submit(services.remove_person, person_id=person_id):
         return flash_and_redirect(f"{person_row.name} är borttagen.", "accounts.people")

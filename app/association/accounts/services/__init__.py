@@ -148,12 +148,12 @@ def invite(
     actor: Actor | None,
     person_id: int,
     email: str,
-    link_of: Callable[[str], str] = notifications.build_invitation_url,
+    build_link: Callable[[str], str] = notifications.build_invitation_url,
 ) -> str:
     """E-mail a person a one-time link to create a login, and return the link.
 
-    ``link_of`` makes a link from a token. Earlier links stop working; a closed login is reopened,
-    without its old password.
+    ``build_link`` makes a link from a token. Earlier links stop working; a closed login is
+    reopened, without its old password.
 
     Raises:
         DomainError: the address is empty or another's login (field ``email``).
@@ -164,7 +164,7 @@ def invite(
     )
     user = _create_or_reopen_login(session, person, email, actor)
     token, invitation = _create_invitation(session, user)
-    link = link_of(token)
+    link = build_link(token)
     actor_name = actor.name if actor else ""
     notifications.queue_invitation(session, invitation, link=link, by=actor_name)
     action = "invite_again" if is_reinvitation else "invite"
@@ -183,7 +183,7 @@ def invite_all(
         DomainError: ``accounts.address_shared``, when two would log in with the same address.
     """
     links = []
-    for person in (queries.person(session, person_id) for person_id in person_ids):
+    for person in (queries.get_person(session, person_id) for person_id in person_ids):
         email = person.login_email or person.email
         holder = queries.find_user_by_email(session, email)
         if holder is not None and holder.id != person.user_id:

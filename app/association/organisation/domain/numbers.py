@@ -20,12 +20,12 @@ class Numbered(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class NumberSeries:
-    """One series in one year; ``written`` says a number as the papers do: "§ 57"."""
+    """One series in one year; ``format_number`` writes a number as in documents: "§ 57"."""
 
     counter: str
     numbered: Numbered
-    asked: str  # "Nästa § i Styrelsen"
-    written: Callable[[int], str]
+    label: str  # "Nästa § i Styrelsen"
+    format_number: Callable[[int], str]
 
     @property
     def key(self) -> str:
@@ -39,7 +39,10 @@ def check_next_number(series: NumberSeries, number: int, *, used: int) -> None:
         raise DomainError("association.number_out_of_range", field=series.key, high=HIGHEST)
     if number <= used:
         raise DomainError(
-            "association.number_used", field=series.key, used=series.written(used), least=used + 1
+            "association.number_used",
+            field=series.key,
+            used=series.format_number(used),
+            least=used + 1,
         )
 
 

@@ -151,7 +151,7 @@ class MemberBoardForm(Form):
     )
     registrar_email = _registrar_field()
 
-    def offer(self, boards: Iterable[NoticeBoard]) -> None:
+    def set_choices(self, boards: Iterable[NoticeBoard]) -> None:
         """Let one of these boards be chosen, or a new one."""
         existing = {str(board.id): f"{board.name} ({board.place})" for board in boards}
         self.board_id.choices = existing | {"0": "Skapa en ny anslagstavla"}
@@ -171,7 +171,7 @@ class NewNoticeBoardForm(InlineConflictForm):
     member_organisation_id = SelectField("Tillhör", [Optional()], coerce=_number_or_none)
     registrar_email = _registrar_field()
 
-    def offer(self, members: Iterable[MemberOrganisation]) -> None:
+    def set_choices(self, members: Iterable[MemberOrganisation]) -> None:
         """Let the board belong to one of these members, or to none."""
         names = {str(member.id): member.name for member in members}
         self.member_organisation_id.choices = {"": "Förbundet"} | names
@@ -199,7 +199,7 @@ class AssignmentForm(InlineConflictForm):
     valid_from = DateField("Från och med", "Fyll i från vilken dag uppdraget gäller.")
     valid_to = DateField("Till och med")
 
-    def offer(
+    def set_choices(
         self,
         people: Iterable[PersonRow],
         members: Sequence[MemberOrganisation],
@@ -337,15 +337,15 @@ class NextNumbersForm(InlineConflictForm):
     series: Sequence[NumberSeries] = ()
 
     @classmethod
-    def of(cls, next_numbers: Sequence[tuple[NumberSeries, int]], year: int) -> Self:
+    def for_series(cls, next_numbers: Sequence[tuple[NumberSeries, int]], year: int) -> Self:
         """Return the form with a field for each series."""
         fields: dict[str, Any] = {"series": [series for series, _ in next_numbers]}
         for series, _ in next_numbers:
             needed = InputRequired("Skriv ett nummer. En ny serie börjar på 1.")
-            fields[series.key] = _Serial(series.asked, needed, year)
+            fields[series.key] = _Serial(series.label, needed, year)
         return cls.with_fields(fields, data={series.key: number for series, number in next_numbers})
 
-    def changed(self) -> list[tuple[NumberSeries, int]]:
+    def list_changed(self) -> list[tuple[NumberSeries, int]]:
         """List the numbers the user changed; the other series may have advanced since."""
         submitted = [(series, self[series.key].data) for series in self.series]
         return [
@@ -420,7 +420,7 @@ class ParagraphPatternForm(Form):
     )
 
     @classmethod
-    def of(cls, bodies: Sequence[tuple[int, str]], year: int) -> Self:
+    def for_bodies(cls, bodies: Sequence[tuple[int, str]], year: int) -> Self:
         """Return the form with the bodies there are, from next year on."""
         form = cls(data={"from_year": year + 1, "pattern": "§ {nummer}/{år}"})
         form.body.choices = {str(body_id): name for body_id, name in bodies}
@@ -440,7 +440,7 @@ class PapersForm(Form):
     )
     template = FileField("Er mall", description="Word (.docx eller .dotx).")
 
-    def chosen(self, *names: str) -> dict[str, tuple[str, bytes]]:
+    def read_uploads(self, *names: str) -> dict[str, tuple[str, bytes]]:
         """Return the name and content of each uploaded file; add an error if there is none."""
         files = {name: self[name].data for name in names if self[name].data}
         if not files:

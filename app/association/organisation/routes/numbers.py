@@ -29,9 +29,9 @@ def set_next_numbers() -> ViewResponse:
     """Save the next numbers that were changed."""
     form = _build_form()
     if form.validate_on_submit() and form.run_service(
-        services.set_next_numbers, actor=require_actor(), next_numbers=form.changed()
+        services.set_next_numbers, actor=require_actor(), next_numbers=form.list_changed()
     ):
-        new_numbers = [series.written(number) for series, number in form.changed()]
+        new_numbers = [series.format_number(number) for series, number in form.list_changed()]
         message = (
             f"Nästa nummer blir {', '.join(new_numbers)}."
             if new_numbers
@@ -59,7 +59,7 @@ def _get_year_or_404() -> int:
 def _build_form() -> NextNumbersForm:
     session = db.session()
     all_series = services.list_number_series(session, _get_year_or_404())
-    return NextNumbersForm.of(
+    return NextNumbersForm.for_series(
         [(series, counters.get_last(session, series.counter) + 1) for series in all_series],
         _get_year_or_404(),
     )

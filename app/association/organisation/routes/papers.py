@@ -37,7 +37,7 @@ def papers() -> ViewResponse:
             return flash_and_redirect(
                 f"{_WORDS[slot_to_remove]} är borttagen. {_FROM_NOW}", "association.papers"
             )
-        uploads = form.chosen(LOGOTYPE, LETTERHEAD)
+        uploads = form.read_uploads(LOGOTYPE, LETTERHEAD)
         if uploads and form.run_service(
             file_services.upload_branding, actor=require_actor(), files=uploads
         ):
@@ -84,7 +84,7 @@ def paper(document: str) -> ViewResponse:
             if form.run_service(file_services.reset_template, actor=require_actor(), kind=kind):
                 message = f"Klubbas mall används igen. {_FROM_NOW}"
                 return flash_and_redirect(message, "association.paper", document=document)
-        elif (uploads := form.chosen("template")) and form.run_service(
+        elif (uploads := form.read_uploads("template")) and form.run_service(
             file_services.upload_template,
             actor=require_actor(),
             kind=kind,

@@ -108,7 +108,7 @@ def edit_body(body_id: int) -> ViewResponse:
 def new_notice_board() -> ViewResponse:
     """Add a board on which the association announces (rule F7)."""
     form = forms.NewNoticeBoardForm()
-    form.offer(_list_possible_board_owners())
+    form.set_choices(_list_possible_board_owners())
     if form.run_on_submit(services.add_notice_board):
         return flash_and_redirect(
             "Anslagstavlan är tillagd.", "association.index", _anchor="anslagstavlor"
@@ -122,7 +122,7 @@ def edit_notice_board(board_id: int) -> ViewResponse:
     """Change a notice board, or note that it is used no longer."""
     board = queries.get_row(db.session(), NoticeBoard, board_id)
     form = forms.NoticeBoardForm(obj=board)
-    form.offer(_list_possible_board_owners(board.member_organisation_id))
+    form.set_choices(_list_possible_board_owners(board.member_organisation_id))
     if form.run_on_submit(services.edit_notice_board, board_id=board_id):
         return flash_and_redirect(
             "Anslagstavlan är sparad.", "association.index", _anchor="anslagstavlor"
@@ -145,7 +145,9 @@ def member_board(member_id: int) -> ViewResponse:
     session = db.session()
     member, form = queries.get_row(session, MemberOrganisation, member_id), forms.MemberBoardForm()
     boards = queries.list_notice_boards(session, clock.today())
-    form.offer(board for board in boards if not (board.digital or board.member_organisation_id))
+    form.set_choices(
+        board for board in boards if not (board.digital or board.member_organisation_id)
+    )
     if form.validate_on_submit() and form.run_service(
         services.set_member_board,
         actor=require_actor(),
@@ -264,7 +266,7 @@ def newcomer(body_id: int) -> ViewResponse:
         )
     defaults["order_of_call"] = max((other.order_of_call for other in current_seats), default=0) + 1
     form = (forms.BoardNewcomerForm if place.of_board else forms.NewcomerForm)(**defaults)
-    form.offer((), members, place.roles)
+    form.set_choices((), members, place.roles)
     if form.is_submitted():
         name = f"{form.given_name.data} {form.family_name.data}"
         match = match_typed_person(accounts.list_people(session), name, form.email.data or "")
@@ -311,7 +313,7 @@ def _handle_seat_form(place: _Place, stored: Seat | None = None) -> ViewResponse
     if stored is not None and place.of_board:
         committee_seats = queries.list_committee_seats(session, stored.person_id, clock.today())
     form = (CommitteeMemberSeatForm if committee_seats else place.form)(obj=stored, **defaults)
-    form.offer(accounts.list_people(session), queries.list_members(session), place.roles)
+    form.set_choices(accounts.list_people(session), queries.list_members(session), place.roles)
     if form.validate_on_submit():
         values = form.to_values(place.body.id if place.body else None)
         ends_others = committee_seats and form["ends_committee_seats"].data
@@ -397,7 +399,7 @@ def remove_paragraph_pattern(pattern_id: int) -> ViewResponse:
 
 def _build_pattern_form() -> forms.ParagraphPatternForm:
     bodies = queries.list_bodies(db.session(), clock.today())
-    return forms.ParagraphPatternForm.of(
+    return forms.ParagraphPatternForm.for_bodies(
         [(body.id, body.name) for body in bodies], clock.today().year
     )
 

@@ -410,7 +410,7 @@ def _describe_seat(session: Session, values: SeatValues) -> str:
 
 def _validate_seat(session: Session, values: SeatValues, *, seat_id: int | None) -> str:
     """Validate a seat's values and return the holder's name."""
-    person = accounts.person(session, values.person_id)
+    person = accounts.get_person(session, values.person_id)
     if values.body_id is None:
         others = queries.list_seats_outside_bodies(session)
         others = [row for row in others if row.role is values.role]
@@ -558,8 +558,8 @@ def set_next_numbers(
         check_next_number(series, number, used=counter.used)
         before, counter.said = counter.last + 1, number - 1
         if number != before:
-            change = f"från {series.written(before)} till {series.written(number)}"
-            sentence = f"ändrade {series.asked[0].lower()}{series.asked[1:]} {change}"
+            change = f"från {series.format_number(before)} till {series.format_number(number)}"
+            sentence = f"ändrade {series.label[0].lower()}{series.label[1:]} {change}"
             facts = {"series": series.counter, "before": before, "after": number}
             _record_audit(session, actor, association, "next_number", sentence, **facts)
 

@@ -1,28 +1,28 @@
-"""Reminding those who are awaited: by itself when it is time, or when the office says so.
+"""Send reminders about awaited items, automatically or at the office's request.
 
-A package tells what it waits for, and does nothing more::
+A package only lists what it is waiting for::
 
     def reports_awaited(session: Session, today: date) -> list[Awaited]:
         return [
             Awaited(
-                subject=report,                      # the row that waits, whose log tells of it
+                subject=report,                      # the waiting row; reminders go in its log
                 title=report.initiative.name,
                 thing="lägesrapporten",              # "påminde Norsjö kommun om lägesrapporten"
                 who=report.initiative.owner,
-                since=report.asked_on,               # nobody is reminded on the day of the question
+                since=report.asked_on,               # nobody is reminded on the day of the request
                 due_on=report.due_on,
-                days=(-14, 0, 7),                    # from the last day
+                days=(-14, 0, 7),                    # counted from due_on
                 place=f"/insatser/{report.initiative_id}",
-                letter=partial(_letter, session, report),
+                build_email=partial(_build_reminder, session, report),
             )
             for report in queries.missing_reports(session)
         ]
 
     awaited.subscribe(reports_awaited)               # in init_app
 
-It names only what is still missing: what has come is asked about no more. ``letter`` is called with
-today's date, and only when a reminder is sent. The worker does the rest on working
-days, never at night and never twice, and the office follows it at ``/paminnelser``.
+It lists only what is still missing. ``build_email`` is called with today's date, and only when a
+reminder is sent. The worker sends reminders on working days, never at night and never twice, and
+the office follows them at ``/paminnelser``.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -62,13 +62,13 @@ class ReminderEmail:
     email: Email
     # A last paragraph by lower-case address. It may hold a secret link, so it is only mailed.
     personal: Mapping[str, str] = field(default_factory=dict)
-    # The path of a page that needs a login. Each recipient's way to it ends the letter.
+    # The path of a page that needs a login. The e-mail ends with each recipient's link to it.
     page: str = ""
 
 
 @dataclass(frozen=True, slots=True)
 class Awaited:
-    """Something that somebody is to do by a day; see the top of this module."""
+    """Something that somebody must do by a deadline; see the module docstring."""
 
     subject: HasIdentity
     title: str
@@ -76,20 +76,21 @@ class Awaited:
     who: str
     since: date
     due_on: date
-    letter: Callable[[date], ReminderEmail]
+    build_email: Callable[[date], ReminderEmail]
     place: str = ""  # where the office follows it, if it may
     days: Sequence[int] = DEFAULT_DAY_OFFSETS
-    filed: HasIdentity | None = None  # what the mail belongs to, when that is not the subject
-    noted: Callable[[datetime], None] | None = None  # keeps the moment where one's own page has it
+    filed_under: HasIdentity | None = None  # what the mail belongs to, when that is not the subject
+    # Stores the time of a reminder, for a package that shows it on its own page.
+    on_reminded: Callable[[datetime], None] | None = None
 
     @property
     def key(self) -> queries.Key:
-        """Return what tells it apart."""
+        """Return the subject's table name and id."""
         return self.subject.__tablename__, self.subject.id
 
 
 awaited: Hook[[Session, date], Sequence[Awaited]] = Hook()
-"""Answers with everything that somebody is awaited with today."""
+"""Subscribers return the items that are awaited today."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -205,8 +206,8 @@ def queue_reminder_email(
 
 def _send_reminder(session: Session, actor: Actor | None, pending: Awaited) -> int:
     today = clock.today()
-    email = pending.letter(today)
-    recipient_names = queue_reminder_email(session, email, pending.filed or pending.subject)
+    email = pending.build_email(today)
+    recipient_names = queue_reminder_email(session, email, pending.filed_under or pending.subject)
     if not recipient_names:
         return 0
     session.add(
@@ -221,8 +222,8 @@ def _send_reminder(session: Session, actor: Actor | None, pending: Awaited) -> i
             text=email.email.text,
         )
     )
-    if pending.noted:
-        pending.noted(clock.now())
+    if pending.on_reminded:
+        pending.on_reminded(clock.now())
     _record_audit(
         session, actor, pending.subject, "sent", f"påminde {pending.who} om {pending.thing}"
     )

@@ -34,7 +34,7 @@ def send_arrival_digest(session: Session) -> None:
     if (
         not arrivals
         or not is_office_hours(now)
-        or not is_digest_due([one.came_at for one in arrivals], now)
+        or not is_digest_due([arrival.came_at for arrival in arrivals], now)
     ):
         return
     if organisation.get_charter(session).arrivals_by_mail:
@@ -55,5 +55,5 @@ def send_arrival_digest(session: Session) -> None:
                 subject_type=Arrival.__tablename__,
                 subject_id=arrivals[0].id,
             )
-    for one in arrivals:
-        session.delete(one)
+    for arrival in arrivals:
+        session.delete(arrival)

@@ -153,8 +153,10 @@ def run_check_if_due() -> None:
     worker.run_if_changed(run_check, mark)
 
 
-def close_findings(session: Session, *, actor: Actor, key: str, shown: str, note: str) -> None:
-    """Close the open findings about one §. ``shown`` are the keys of those that were read.
+def close_findings(
+    session: Session, *, actor: Actor, key: str, displayed_keys: str, note: str
+) -> None:
+    """Close the open findings about one §. ``displayed_keys`` are the keys of those that were read.
 
     Raises:
         DomainError: ``matter.no_note`` on ``note``; ``matter.findings_changed``.
@@ -162,7 +164,7 @@ def close_findings(session: Session, *, actor: Actor, key: str, shown: str, note
     if not note.strip():
         raise DomainError("matter.no_note", field="note")
     rows = [row for row in queries.list_related(session, key, locked=True) if not row.closed_at]
-    if not rows or {row.key for row in rows} != set(shown.split()):
+    if not rows or {row.key for row in rows} != set(displayed_keys.split()):
         raise DomainError("matter.findings_changed")
     for row in rows:
         row.closed_at, row.closed_by, row.note = clock.now(), actor.name, note.strip()

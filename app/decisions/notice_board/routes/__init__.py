@@ -351,7 +351,7 @@ def _build_posting_row(posting: Posting, forms: dict[str, Form], *, office: bool
     }
 
 
-def _format_pause_rows(display: domain.Shown) -> list[list[str]]:
+def _format_pause_rows(display: domain.DisplayRecord) -> list[list[str]]:
     """Return the longer times when the notice was not seen, as rows (rule K20)."""
     return [
         [

@@ -56,7 +56,7 @@ def get_posted_minutes(session: Session, posting: Posting) -> AttestedMinutes:
     return minutes_services.build_attested_minutes(session, version)
 
 
-def load_display_record(session: Session, posting: Posting) -> domain.Shown | None:
+def load_display_record(session: Session, posting: Posting) -> domain.DisplayRecord | None:
     """Return how a digital notice has been displayed so far; None for other boards."""
     if not posting.notice_board.digital or not posting.reachable:
         return None

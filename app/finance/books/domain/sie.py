@@ -80,7 +80,7 @@ class _Record:
         """Return the stripped field at a position, or "" if there is none."""
         return self.fields[position].strip() if position < len(self.fields) else ""
 
-    def name(self, position: int) -> str:
+    def get_name(self, position: int) -> str:
         """Return a name field; without quotation marks it runs to the end of the line."""
         return (
             self.get_field(position)
@@ -100,7 +100,7 @@ class _Record:
             raise self.build_error()
         return int(self.get_field(0))
 
-    def ore(self, position: int) -> int:
+    def get_ore(self, position: int) -> int:
         """Parse the field at a position as an amount in öre; raises DomainError."""
         match = _AMOUNT.fullmatch(self.get_field(position))
         if match is None:
@@ -227,7 +227,7 @@ class _Reader:
             case "#ORGNR":
                 parsed.organisation_number = record.get_field(0)
             case label if label in _NAME_ATTRIBUTES:
-                setattr(parsed, _NAME_ATTRIBUTES[label], record.name(0))
+                setattr(parsed, _NAME_ATTRIBUTES[label], record.get_name(0))
             case label if label in _DATE_ATTRIBUTES:
                 setattr(parsed, _DATE_ATTRIBUTES[label], record.get_date(0))
             case "#VALUTA" if record.get_field(0).upper() not in ("", "SEK"):
@@ -238,11 +238,13 @@ class _Reader:
     def read_name_record(self, record: _Record) -> None:
         if record.label == "#KONTO":
             self.chart.add(record.get_field(0))
-            self.parsed.names[record.get_field(0)] = record.name(1)
+            self.parsed.names[record.get_field(0)] = record.get_name(1)
         elif record.label == "#OBJEKT":
-            self.parsed.names[object_key(record.get_field(0), record.get_field(1))] = record.name(2)
+            self.parsed.names[object_key(record.get_field(0), record.get_field(1))] = (
+                record.get_name(2)
+            )
         else:
-            name = record.name(1) if record.label == "#DIM" else record.get_field(1)
+            name = record.get_name(1) if record.label == "#DIM" else record.get_field(1)
             self.parsed.dimensions[record.get_field(0)] = name
 
     def year(self, record: _Record) -> None:
@@ -256,7 +258,7 @@ class _Reader:
         if not account or ":" in account:
             raise record.build_error()
         amounts = {"#IB": year.opening, "#UB": year.closing, "#RES": year.results}[record.label]
-        amounts[account] = amounts.get(account, 0) + record.ore(2)
+        amounts[account] = amounts.get(account, 0) + record.get_ore(2)
 
     def read_object_balance_record(self, record: _Record) -> None:
         keys, account_position = record.list_object_keys(), 2 if record.label == "#PSALDO" else 1
@@ -267,7 +269,7 @@ class _Reader:
         for key in keys:
             self.parts[source, record.get_year_index()][key][
                 record.get_field(account_position)
-            ] += record.ore(account_position + 2)
+            ] += record.get_ore(account_position + 2)
 
     def read_voucher_record(self, record: _Record) -> None:
         self.parsed.vouchers += 1
@@ -279,7 +281,7 @@ class _Reader:
             self.parsed.last_voucher_on = max(day, self.parsed.last_voucher_on or day)
 
     def read_transaction_record(self, record: _Record) -> None:
-        ore = record.ore(
+        ore = record.get_ore(
             1 if record.get_field(1) else 2
         )  # a few programs leave out an empty object list
         if not self.voucher_year:

@@ -49,7 +49,7 @@ class Answer:
         return f"{heading}\n\n{self.text}".strip()
 
 
-def summary(answers: Sequence[Answer | None]) -> str:
+def summarize_answers(answers: Sequence[Answer | None]) -> str:
     """Describe in Swedish how many members have answered, and with which stances."""
     stances = [answer.stance for answer in answers if answer]
     counts_text = ", ".join(
@@ -105,7 +105,7 @@ def build_annex_chapters(
     )
     lead = (
         f"Förslaget till budget för {year} gick ut till medlemmarna den {format_day(sent_on)}. "
-        f"{summary([answer for _, answer in views])} {change_notice}"
+        f"{summarize_answers([answer for _, answer in views])} {change_notice}"
     ).strip()
     table = Table("views", "Medlemmarnas svar", ("Medlem", "Svar", "Datum", "Lämnat av"), rows)
     member_chapters = [

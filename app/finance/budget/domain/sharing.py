@@ -213,9 +213,9 @@ class MemberShare:
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """A payment request to the members; ``asked`` maps member id to (öre, e-mail address)."""
+    """A payment request to the members; ``by_member`` maps member id to (öre, e-mail address)."""
 
-    asked: Mapping[int, tuple[int, str]]
+    by_member: Mapping[int, tuple[int, str]]
     due_on: date
     giro_kind: str
     giro: str

@@ -8,7 +8,7 @@ from flask import Blueprint, render_template, request
 from app.documents.files.domain import DOCX
 from app.finance.budget import documents, forms, queries, routes
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET
-from app.finance.budget.domain.consulting import STANCE_LABELS, summary
+from app.finance.budget.domain.consulting import STANCE_LABELS, summarize_answers
 from app.finance.budget.models import Consultation, MemberView
 from app.finance.budget.services import consulting
 from app.funding.figures.domain.secrecy import mask_names
@@ -48,7 +48,7 @@ def year(year: int) -> ViewResponse:
         "finance/budget/consultation.html",
         year=year,
         found=consultation,
-        summary=summary([view.answer for view in consultation.views]),
+        summary=summarize_answers([view.answer for view in consultation.views]),
         words=STANCE_LABELS,
         changed=queries.describe_changes_since_consultation(session, consultation),
         decided=queries.find_adopted_version(session, year),

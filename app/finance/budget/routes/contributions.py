@@ -155,10 +155,10 @@ def ask(year: int) -> ViewResponse:
             version=form.expected_version,
             payment_request=payment_request,
         ):
-            without_email_count = sum(not email for _, email in payment_request.asked.values())
+            without_email_count = sum(not email for _, email in payment_request.by_member.values())
             message = (
                 "Begäran är diarieförd för "
-                f"{pluralize(len(payment_request.asked), 'medlem', 'medlemmar')}"
+                f"{pluralize(len(payment_request.by_member), 'medlem', 'medlemmar')}"
             )
             manual_note = (
                 f". {without_email_count} saknar e-post: hämta brevet på medlemmens sida och "

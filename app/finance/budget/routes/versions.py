@@ -224,11 +224,11 @@ def write(year: int, number: int) -> ViewResponse:
             if pasted.headings:
                 paste_summary += f" Rubriker och rader utan belopp: {join_words(pasted.headings)}."
     elif is_post and action == "save" and form.validate_on_submit():
-        draft_values = form.typed()
+        draft_values = form.read_draft()
         if not form.summary_errors and form.run_service(
             services.save_draft,
             actor=require_actor(),
-            row=budget,
+            budget=budget,
             version=form.expected_version,
             **draft_values,
         ):
@@ -273,7 +273,7 @@ def propose(year: int, number: int) -> ViewResponse:
     if form.validate_on_submit() and form.run_service(
         adopting.propose_budget,
         actor=require_actor(),
-        row=budget,
+        budget=budget,
         version=form.expected_version,
         meeting_id=form.meeting.data,
     ):
@@ -299,7 +299,7 @@ def enter(year: int, number: int) -> ViewResponse:
         _get_version_or_404(year, number),
         forms.DecisionForm(version=_get_year_version_id(year)),
     )
-    if form.run_on_submit(adopting.record_external_adoption, row=budget):
+    if form.run_on_submit(adopting.record_external_adoption, budget=budget):
         message = f"Budgeten är registrerad som fastställd, och ramen för {year} följer den."
         return flash_and_redirect(message, ".show", year=year, number=number)
     plan = queries.load_plan(db.session(), budget)
@@ -326,7 +326,7 @@ def act(year: int, number: int) -> ViewResponse:
         case_id = db.or_404(queries.find_budget_year(db.session(), year)).case_id
         return redirect_to_paragraph(case_id, url_for(".year", year=year))
     success_message, service = db.or_404(_BUTTON_ACTIONS.get(request.form.get("do", "")))
-    routes.run_button_action(success_message, service, row=_get_version_or_404(year, number))
+    routes.run_button_action(success_message, service, budget=_get_version_or_404(year, number))
     return redirect_to(".year", year=year)
 
 

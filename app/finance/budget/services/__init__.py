@@ -188,7 +188,7 @@ def save_draft(
     session: Session,
     *,
     actor: Actor | None,
-    row: Budget,
+    budget: Budget,
     version: int,
     amounts: Amounts,
     comment: str = "",
@@ -200,16 +200,16 @@ def save_draft(
         DomainError: ``budget.locked``, or on an amount.
         EditConflict: when somebody else has written other amounts since ``version``.
     """
-    budget_year = lock_budget_year(session, row.year)
-    _require_draft(row)
-    saved_plan = queries.load_plan(session, row)
+    budget_year = lock_budget_year(session, budget.year)
+    _require_draft(budget)
+    saved_plan = queries.load_plan(session, budget)
     require_no_personal_numbers(comment=" ".join([comment, *(item.name for item in amounts)]))
     rules.require_valid_amounts(amounts, rules.filter_budget_lines(saved_plan.lines))
     amounts = _attach_projects(session, amounts)
     changes = [
         (
             item.field(year_offset),
-            f"{item.label(saved_plan.lines)} {row.year + year_offset}",
+            f"{item.label(saved_plan.lines)} {budget.year + year_offset}",
             format_kronor(new),
             format_kronor(old),
         )
@@ -218,21 +218,21 @@ def save_draft(
         if (new := amounts.get(item, ZERO_AMOUNTS)[year_offset])
         != (old := saved_plan.amounts.get(item, ZERO_AMOUNTS)[year_offset])
     ]
-    if comment != row.comment:
-        changes.append(("comment", "Kommentar", comment, row.comment))
+    if comment != budget.comment:
+        changes.append(("comment", "Kommentar", comment, budget.comment))
     reserved_names = sorted(
         {item.name for item in amounts if item.is_planned and item.name in reserved}
     )
-    if reserved_names != row.reserved:
+    if reserved_names != budget.reserved:
         changes.append(
-            ("reserved", "Söks inte", join_words(reserved_names), join_words(row.reserved))
+            ("reserved", "Söks inte", join_words(reserved_names), join_words(budget.reserved))
         )
     if not editing.save(session, budget_year, {}, version=version, texts=changes):
         return
-    _set_amounts(session, row, amounts)
-    row.comment, row.reserved = comment, reserved_names
+    _set_amounts(session, budget, amounts)
+    budget.comment, budget.reserved = comment, reserved_names
     previous_text = "\n".join(f"{label}: {old or '(tomt)'}" for _, label, _, old in changes)
-    message = f"ändrade version {row.number} av budgeten för {row.year}"
+    message = f"ändrade version {budget.number} av budgeten för {budget.year}"
     _record_audit(
         session,
         actor,
@@ -243,14 +243,14 @@ def save_draft(
     )
 
 
-def discard_draft(session: Session, *, actor: Actor | None, row: Budget, version: int) -> None:
+def discard_draft(session: Session, *, actor: Actor | None, budget: Budget, version: int) -> None:
     """Delete a draft; raises DomainError if it has been sent to the members."""
-    budget_year = lock_budget_year(session, row.year, version)
-    _require_draft(row)
-    consultation = queries.find_consultation(session, row.year)
-    if consultation and consultation.budget_id == row.id:
+    budget_year = lock_budget_year(session, budget.year, version)
+    _require_draft(budget)
+    consultation = queries.find_consultation(session, budget.year)
+    if consultation and consultation.budget_id == budget.id:
         raise DomainError("budget.consulted")
-    session.delete(row)
+    session.delete(budget)
     record_change(
-        session, actor, budget_year, "discarded", f"tog bort utkastet till version {row.number}"
+        session, actor, budget_year, "discarded", f"tog bort utkastet till version {budget.number}"
     )

@@ -37,15 +37,15 @@ def _load_decidable_plan(session: Session, budget: Budget) -> BudgetPlan:
 
 
 def propose_budget(
-    session: Session, *, actor: Actor, row: Budget, version: int, meeting_id: int
+    session: Session, *, actor: Actor, budget: Budget, version: int, meeting_id: int
 ) -> None:
     """Lock a version and put it on a meeting's agenda, with the members' views as an annex.
 
     Raises:
         DomainError: ``budget.empty``, or on ``meeting``.
     """
-    budget_year = lock_budget_year(session, row.year, version)
-    plan = _load_decidable_plan(session, row)
+    budget_year = lock_budget_year(session, budget.year, version)
+    plan = _load_decidable_plan(session, budget)
     meeting = next(
         (
             candidate
@@ -57,17 +57,17 @@ def propose_budget(
     if meeting is None:
         raise DomainError("budget.no_meeting", field="meeting")
     case_id = get_or_open_case_id(session, actor, budget_year)
-    row.state, row.clause, row.heard = BudgetState.PROPOSED, plan.clause, {}
-    document = documents.build_budget_document(session, row)
+    budget.state, budget.clause, budget.heard = BudgetState.PROPOSED, plan.clause, {}
+    document = documents.build_budget_document(session, budget)
     file = store_as_word(session, document, actor=actor, filename=f"{document.title}, förslag.docx")
-    content = f"Förslag till budget för {row.year}, version {row.number}"
+    content = f"Förslag till budget för {budget.year}, version {budget.number}"
     register.register_record(
         session, actor=actor, case_id=case_id, content=content, file_version_ids=[file.id]
     )
-    papers, background = [MatterPaper(content, file.id)], [row.comment]
-    consultation = queries.find_consultation(session, row.year)
-    if consultation and consultation.budget_id == row.id:
-        views_document = documents.build_member_views_document(session, row.year)
+    papers, background = [MatterPaper(content, file.id)], [budget.comment]
+    consultation = queries.find_consultation(session, budget.year)
+    if consultation and consultation.budget_id == budget.id:
+        views_document = documents.build_member_views_document(session, budget.year)
         is_annex_current = (
             consultation.closed_on
             and not queries.describe_changes_since_consultation(session, consultation)
@@ -77,35 +77,35 @@ def propose_budget(
             session, views_document, actor=actor, filename=f"{views_document.title}.docx"
         )
         papers.append(MatterPaper(views_document.title, annex.id))
-        answers_summary = consulting.summary([view.answer for view in consultation.views])
+        answers_summary = consulting.summarize_answers([view.answer for view in consultation.views])
         background.append(f"Förslaget har varit på samråd. {answers_summary}")
     board_matter = db.or_404(matters.find_matter(session, case_id))
     matter = AgendaMatter(
         case_id,
-        f"{plan.kind} för {row.year}",
+        f"{plan.kind} för {budget.year}",
         "\n\n".join(filter(None, [*background, plan.in_short])),
         ruling=board_matter.build_ruling(Verdict.ADOPT, {}),
         papers=tuple(papers),
     )
     agenda_services.take_case_off_agenda(session, actor, case_id)  # with its earlier annexes
     matters.place_on_agenda(board_matter, actor=actor, meeting_id=meeting_id, proposal=matter)
-    message = f"lade version {row.number} på dagordningen för {meeting.held_on}"
+    message = f"lade version {budget.number} på dagordningen för {meeting.held_on}"
     record_change(session, actor, budget_year, "proposed", message)
 
 
-def withdraw_proposal(session: Session, *, actor: Actor, row: Budget, version: int) -> None:
+def withdraw_proposal(session: Session, *, actor: Actor, budget: Budget, version: int) -> None:
     """Turn a proposal back into a draft, and remove it from the agendas that are still open."""
-    budget_year = lock_budget_year(session, row.year, version)
-    if row.state is not BudgetState.PROPOSED:
+    budget_year = lock_budget_year(session, budget.year, version)
+    if budget.state is not BudgetState.PROPOSED:
         raise DomainError("budget.changed")
-    if row.held:
+    if budget.held:
         raise DomainError("budget.held")
-    row.state, row.clause = BudgetState.DRAFT, ""
+    budget.state, budget.clause = BudgetState.DRAFT, ""
     agenda_services.take_case_off_agenda(
         session, actor, get_or_open_case_id(session, actor, budget_year)
     )
     record_change(
-        session, actor, budget_year, "withdrawn", f"låste upp version {row.number} för ändring"
+        session, actor, budget_year, "withdrawn", f"låste upp version {budget.number} för ändring"
     )
 
 
@@ -142,20 +142,26 @@ def revoke_adoption(
 
 
 def record_external_adoption(
-    session: Session, *, actor: Actor | None, row: Budget, version: int, day: date, reference: str
+    session: Session,
+    *,
+    actor: Actor | None,
+    budget: Budget,
+    version: int,
+    day: date,
+    reference: str,
 ) -> None:
     """Adopt a draft by a decision that was taken outside Klubba.
 
     Raises:
         DomainError: on ``day`` or ``reference``; when the version is before the board here.
     """
-    budget_year = lock_budget_year(session, row.year, version)
-    _load_decidable_plan(session, row)
-    if row.state is not BudgetState.DRAFT:
+    budget_year = lock_budget_year(session, budget.year, version)
+    _load_decidable_plan(session, budget)
+    if budget.state is not BudgetState.DRAFT:
         raise DomainError("budget.locked")
     if day > clock.today():
         raise DomainError("budget.future", field="day")
-    previous_version = queries.find_adopted_version(session, row.year)
+    previous_version = queries.find_adopted_version(session, budget.year)
     if previous_version and previous_version.decided_on and day < previous_version.decided_on:
         raise DomainError("budget.before", field="day", day=previous_version.decided_on)
     reference = reference.strip()
@@ -165,25 +171,25 @@ def record_external_adoption(
         session,
         actor,
         budget_year,
-        row,
+        budget,
         f"§ {reference}" if reference.isdigit() else reference,
         day,
     )
 
 
 def undo_external_adoption(
-    session: Session, *, actor: Actor | None, row: Budget, version: int
+    session: Session, *, actor: Actor | None, budget: Budget, version: int
 ) -> None:
     """Turn the latest version back into a draft, if the office entered its adoption by hand."""
-    lock_budget_year(session, row.year, version)
-    latest = queries.list_versions(session, row.year)[0]
-    if latest is not row or row.state is not BudgetState.ADOPTED or row.adopted_by_id:
+    lock_budget_year(session, budget.year, version)
+    latest = queries.list_versions(session, budget.year)[0]
+    if latest is not budget or budget.state is not BudgetState.ADOPTED or budget.adopted_by_id:
         raise DomainError("budget.stands")
     message = (
-        f"ångrade registreringen av att version {row.number} fastställdes {row.decided_on}, "
-        f"{row.reference}"
+        f"ångrade registreringen av att version {budget.number} fastställdes {budget.decided_on}, "
+        f"{budget.reference}"
     )
-    revoke_adoption(session, actor, row, message)
+    revoke_adoption(session, actor, budget, message)
 
 
 def _mark_adopted(

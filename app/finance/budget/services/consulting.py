@@ -218,7 +218,7 @@ def close_consultation(
         content=document.title,
         file_version_ids=[consultation.annex.id],
     )
-    answers_summary = consulting.summary([view.answer for view in consultation.views])
+    answers_summary = consulting.summarize_answers([view.answer for view in consultation.views])
     _record_audit(
         session, actor, consultation, "closed", f"avslutade samrådet. {answers_summary}".rstrip(".")
     )

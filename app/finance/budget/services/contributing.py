@@ -152,7 +152,7 @@ def request_contributions(
         DomainError: on a member's amount, ``due_on``, ``giro`` or ``message``.
     """
     contribution_year = db.or_404(_lock_contribution_year(session, year, version))
-    if not payment_request.asked:
+    if not payment_request.by_member:
         raise DomainError("contribution.nothing")
     if payment_request.due_on < clock.today():
         raise DomainError("contribution.due", field="due_on")
@@ -160,11 +160,11 @@ def request_contributions(
     contribution_year.giro = format_giro_account(payment_request.giro_kind, payment_request.giro)
     contributions = [
         queries.get_contribution(contribution_year, member_id)
-        for member_id in payment_request.asked
+        for member_id in payment_request.by_member
     ]
     for contribution in contributions:
         ore, field = (
-            payment_request.asked[contribution.member_id][0],
+            payment_request.by_member[contribution.member_id][0],
             f"ore-{contribution.member_id}",
         )
         sharing.require_within_remaining(
@@ -191,7 +191,7 @@ def _send_request(
 ) -> None:
     member, (ore, contribution.email) = (
         queries.build_member_share(contribution_year, contribution),
-        payment_request.asked[contribution.member_id],
+        payment_request.by_member[contribution.member_id],
     )
     context = documents.build_request_context(
         session, contribution_year, member, payment_request, actor.name if actor else ""

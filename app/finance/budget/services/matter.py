@@ -133,7 +133,7 @@ class BudgetMatter(Matter):
     def call_up(self, actor: Actor, meeting_id: int) -> None:
         version = self.year.version_id
         adopting.propose_budget(
-            self.session, actor=actor, row=self.row, version=version, meeting_id=meeting_id
+            self.session, actor=actor, budget=self.row, version=version, meeting_id=meeting_id
         )
 
     def on_placed(self, actor: Actor | None, held_on: date) -> None:

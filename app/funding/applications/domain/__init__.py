@@ -325,8 +325,8 @@ BOARD_VISIBLE_STATES = frozenset(
 class Access:
     """The facts that decide who may do what with an application.
 
-    ``parts`` is by person; ``body_ids`` are the preparatory groups that have had it; ``asked``
-    are the pages of the form that an open request for completion is about.
+    ``parts`` is by person; ``body_ids`` are the preparatory groups that have had it;
+    ``pages_to_complete`` are the form pages that an open request for completion is about.
     """
 
     application_id: int
@@ -336,7 +336,7 @@ class Access:
     parts: Mapping[int, WriterPart] = field(default_factory=dict)
     former: frozenset[int] = frozenset()
     body_ids: frozenset[int] = frozenset()
-    asked: frozenset[str] = frozenset()
+    pages_to_complete: frozenset[str] = frozenset()
 
     @property
     def handed_in(self) -> bool:
@@ -356,7 +356,7 @@ class Access:
         """
         if self.state is ApplicationState.DRAFT:
             return True
-        return self.can_be_written and key in self.asked
+        return self.can_be_written and key in self.pages_to_complete
 
 
 WRITING_ACTIONS = (

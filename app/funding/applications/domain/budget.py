@@ -14,8 +14,8 @@ from app.funding.applications.domain.form import (
     COST_CATEGORIES,
     Answers,
     Column,
+    DisplayAnswer,
     DisplayTable,
-    Shown,
 )
 from app.funding.applications.domain.refusals import FormProblem, build_error, build_warning
 from app.kernel.core.money import format_kronor, sum_by_key
@@ -201,18 +201,22 @@ def _check_years_in_period(budget: ApplicationBudget, initiative: Answers) -> It
 FINANCIER_WORDS = {TOGETHER: "Gemensamt", ASSOCIATION: "Förbundet"}
 
 
-def format_budget(answers: Answers, *, costs_asked: bool = True) -> list[Shown]:
+def format_budget(answers: Answers, *, costs_asked: bool = True) -> list[DisplayAnswer]:
     """Format the budget's tables for display, with a line on whether they balance."""
     budget = read_budget(answers)
     if not costs_asked:
-        return [Shown("Söks av förbundet", table=_build_applied_table(budget))]
+        return [DisplayAnswer("Söks av förbundet", table=_build_applied_table(budget))]
     if not (budget.costs or budget.financing or budget.applied):
-        return [Shown("Kostnader"), Shown("Finansiering"), Shown("Söks av förbundet")]
+        return [
+            DisplayAnswer("Kostnader"),
+            DisplayAnswer("Finansiering"),
+            DisplayAnswer("Söks av förbundet"),
+        ]
     return [
-        Shown("Kostnader", table=_build_costs_table(budget)),
-        Shown("Finansiering", table=_build_financing_table(budget)),
-        Shown("Söks av förbundet", table=_build_applied_table(budget)),
-        Shown(
+        DisplayAnswer("Kostnader", table=_build_costs_table(budget)),
+        DisplayAnswer("Finansiering", table=_build_financing_table(budget)),
+        DisplayAnswer("Söks av förbundet", table=_build_applied_table(budget)),
+        DisplayAnswer(
             "Avstämning",
             describe_imbalance(budget) or "Kostnader och finansiering stämmer överens.",
         ),

@@ -12,12 +12,12 @@ from app.funding.applications.domain.form import (
     Answers,
     Column,
     Content,
+    DisplayAnswer,
     DisplaySection,
     DisplayTable,
     Field,
     FieldType,
     Section,
-    Shown,
 )
 from app.funding.applications.domain.tailoring import (
     TailoredForm,
@@ -115,11 +115,11 @@ def format_answers(
 
 def format_section_answers(
     section: Section, answers: Answers | None, *, include_empty: bool = False
-) -> tuple[Shown, ...]:
+) -> tuple[DisplayAnswer, ...]:
     """Format one page's answers for display."""
     page_answers = answers or {}
     if section.key == BUDGET:
-        formatted: Sequence[Shown] = budget.format_budget(
+        formatted: Sequence[DisplayAnswer] = budget.format_budget(
             page_answers, costs_asked=any(field.name == "costs" for field in section.fields)
         )
     else:
@@ -130,10 +130,10 @@ def format_section_answers(
     return tuple(answer for answer in formatted if include_empty or answer.words)
 
 
-def _format_field(field: Field, value: Any) -> Shown:
+def _format_field(field: Field, value: Any) -> DisplayAnswer:
     if field.sort is FieldType.ROWS:
-        return Shown(field.label, table=_build_rows_table(field, value or ()))
-    return Shown(field.label, format_answer(field, value))
+        return DisplayAnswer(field.label, table=_build_rows_table(field, value or ()))
+    return DisplayAnswer(field.label, format_answer(field, value))
 
 
 def _build_rows_table(field: Field, rows: Sequence[Mapping[str, Any]]) -> DisplayTable | None:

@@ -34,7 +34,7 @@ class DisplayTable:
 
 
 @dataclass(frozen=True, slots=True)
-class Shown:
+class DisplayAnswer:
     """One answer formatted for display: its question, and a text or a table."""
 
     label: str
@@ -56,7 +56,7 @@ class DisplaySection:
 
     key: str
     title: str
-    answers: tuple[Shown, ...]
+    answers: tuple[DisplayAnswer, ...]
 
 
 class FieldType(StrEnum):

@@ -62,7 +62,7 @@ class CountedOpinion:
 class Tally:
     """Opinion counts; the recused are counted separately and not waited for (rule PREP)."""
 
-    asked: int
+    expected: int
     answered: int
     recused: int
     unity: Unity
@@ -71,14 +71,14 @@ class Tally:
     def progress(self) -> str:
         """The response count without the stances: "5 av 7 har svarat"."""
         recused = f", {self.recused} med jäv" if self.recused else ""
-        return f"{self.answered} av {self.asked} har svarat{recused}"
+        return f"{self.answered} av {self.expected} har svarat{recused}"
 
     @property
     def summary(self) -> str:
         """The response count and unity: "5 av 7 har svarat, delade meningar"."""
         recused = f", {self.recused} med jäv" if self.recused else ""
         unity = f", {UNITY_WORDS[self.unity]}" if self.unity in UNITY_WORDS else ""
-        return f"{self.answered} av {self.asked} har svarat{unity}{recused}"
+        return f"{self.answered} av {self.expected} har svarat{unity}{recused}"
 
 
 def tally_opinions(counted_opinions: Iterable[CountedOpinion]) -> Tally:

@@ -25,7 +25,7 @@ _MORE = Section(MORE, "Fler frågor", "Frågor som gäller just den här utlysni
 OWN_NAME = "own_[0-9a-f]{8}"
 
 
-class Start(StrEnum):
+class FormPreset(StrEnum):
     """The preset form that a call began from."""
 
     WHOLE = "whole"
@@ -34,7 +34,7 @@ class Start(StrEnum):
     FILE = "file"
 
 
-class Ask(StrEnum):
+class Requirement(StrEnum):
     """Whether a question is asked, and whether it has to be answered."""
 
     REQUIRED = "required"
@@ -86,10 +86,10 @@ class TailoredForm:
     """A version of the full form with its customisations and default agreement terms."""
 
     version: int = whole.LATEST_FORM
-    start: Start = Start.WHOLE
+    start: FormPreset = FormPreset.WHOLE
     left_out: frozenset[str] = frozenset()
-    asks: frozenset[tuple[Place, Ask]] = frozenset()
-    own: tuple[tuple[str, CustomQuestion], ...] = ()
+    asks: frozenset[tuple[Place, Requirement]] = frozenset()
+    custom_questions: tuple[tuple[str, CustomQuestion], ...] = ()
     categories: tuple[str, ...] = ()
     terms: str = ""
     reports: Rhythm = Rhythm.HALF_YEAR
@@ -98,12 +98,12 @@ class TailoredForm:
     )
     change: changes.Change | None = None  # then only what changes is asked
 
-    def get_requirement(self, page: str, name: str) -> Ask | None:
+    def get_requirement(self, page: str, name: str) -> Requirement | None:
         """Return the association's setting for a question; None when it is unchanged."""
         return dict(self.asks).get((page, name))
 
     def list_custom_questions(self, page: str) -> tuple[CustomQuestion, ...]:
-        return tuple(question for key, question in self.own if key == page)
+        return tuple(question for key, question in self.custom_questions if key == page)
 
 
 def find_section(form: TailoredForm, key: str) -> Section | None:
@@ -155,9 +155,9 @@ def _iter_tailored_fields(form: TailoredForm, page: Section) -> Iterator[Field]:
         if (page.key, original.name) == (whole.BUDGET, "costs") and form.categories:
             field = replace(original, choices={category: category for category in form.categories})
         requirement = form.get_requirement(page.key, original.name)
-        if requirement is Ask.REQUIRED:
+        if requirement is Requirement.REQUIRED:
             yield replace(field, required=True, at_least=max(1, field.at_least))
-        elif requirement is Ask.OPTIONAL:
+        elif requirement is Requirement.OPTIONAL:
             yield replace(
                 field, required=False, at_least=0, help=field.help_when_optional or field.help
             )
@@ -195,17 +195,17 @@ _FOR_THE_BOARD = _NAMES | {
 }
 
 
-def get_mandatory_questions(start: Start) -> frozenset[Place]:
+def get_mandatory_questions(start: FormPreset) -> frozenset[Place]:
     """Return the questions that cannot be turned off; an idea form has fewer.
 
     Lists, decisions and agreements need them; an idea never reaches a decision.
     """
-    return _NAMES if start is Start.IDEA else _FOR_THE_BOARD
+    return _NAMES if start is FormPreset.IDEA else _FOR_THE_BOARD
 
 
 # The questions of each preset; "?" marks an optional one.
-_PRESET_QUESTIONS: Mapping[Start, Mapping[str, str]] = {
-    Start.SHORT: {
+_PRESET_QUESTIONS: Mapping[FormPreset, Mapping[str, str]] = {
+    FormPreset.SHORT: {
         "organisation": "name organisation_number telephone email bankgiro plusgiro",
         "contacts": "people",
         "initiative": "name kind direction municipalities starts_on ends_on summary",
@@ -216,7 +216,7 @@ _PRESET_QUESTIONS: Mapping[Start, Mapping[str, str]] = {
         "parties": "parties",
         whole.BUDGET: "costs applied",
     },
-    Start.IDEA: {
+    FormPreset.IDEA: {
         "organisation": "name email",
         "contacts": "people?",
         "initiative": "name kind direction? municipalities? starts_on? ends_on? summary",
@@ -225,7 +225,7 @@ _PRESET_QUESTIONS: Mapping[Start, Mapping[str, str]] = {
         "parties": "parties?",
         whole.BUDGET: "applied?",
     },
-    Start.FILE: {
+    FormPreset.FILE: {
         "organisation": "name organisation_number?",
         "contacts": "people?",
         "initiative": "name kind direction municipalities? starts_on ends_on summary?",
@@ -238,19 +238,19 @@ _PRESET_QUESTIONS: Mapping[Start, Mapping[str, str]] = {
 _THE_FILE = CustomQuestion("Ansökan", help="Er ansökan så som ni själva har skrivit den.")
 
 
-def build_preset_form(start: Start, version: int = whole.LATEST_FORM) -> TailoredForm:
-    if start is Start.WHOLE:
+def build_preset_form(start: FormPreset, version: int = whole.LATEST_FORM) -> TailoredForm:
+    if start is FormPreset.WHOLE:
         return TailoredForm(version)
     names_by_page, asks = _PRESET_QUESTIONS[start], {}
     for page in whole.FORMS[version]:
         names = names_by_page.get(page.key, "").split()
         for field in page.fields if names else ():
             if f"{field.name}?" in names:
-                asks[page.key, field.name] = Ask.OPTIONAL
+                asks[page.key, field.name] = Requirement.OPTIONAL
             elif field.name not in names:
-                asks[page.key, field.name] = Ask.OFF
+                asks[page.key, field.name] = Requirement.OFF
     left_out = frozenset(page.key for page in whole.FORMS[version] if page.key not in names_by_page)
-    custom_questions = ((FILES, _THE_FILE),) if start is Start.FILE else ()
+    custom_questions = ((FILES, _THE_FILE),) if start is FormPreset.FILE else ()
     return TailoredForm(version, start, left_out, frozenset(asks.items()), custom_questions)
 
 
@@ -262,7 +262,7 @@ def serialize_form(form: TailoredForm) -> dict[str, Any] | None:
     for (page, name), ask in sorted(form.asks):
         asks.setdefault(page, {})[name] = str(ask)
     custom_by_page: dict[str, list[dict[str, Any]]] = {}
-    for page, question in form.own:
+    for page, question in form.custom_questions:
         stored_question = asdict(question) | {
             "sort": str(question.sort),
             "choices": list(question.choices),
@@ -291,10 +291,10 @@ def deserialize_form(version: int, stored: Mapping[str, Any] | None) -> Tailored
     try:
         return TailoredForm(
             version,
-            Start(stored["start"]),
+            FormPreset(stored["start"]),
             frozenset(stored["left_out"]),
             frozenset(
-                ((page, name), Ask(ask))
+                ((page, name), Requirement(ask))
                 for page, asks in stored["asks"].items()
                 for name, ask in asks.items()
             ),
@@ -323,8 +323,8 @@ def _deserialize_question(stored: Mapping[str, Any]) -> CustomQuestion:
 
 
 START_WORDS = {
-    Start.WHOLE: "Hela formuläret",
-    Start.SHORT: "Kort formulär",
-    Start.IDEA: "Idé",
-    Start.FILE: "Ansökan som bilaga",
+    FormPreset.WHOLE: "Hela formuläret",
+    FormPreset.SHORT: "Kort formulär",
+    FormPreset.IDEA: "Idé",
+    FormPreset.FILE: "Ansökan som bilaga",
 }

@@ -56,7 +56,7 @@ def load_access(session: Session, application: Application) -> Access:
         body_ids=frozenset(
             session.scalars(select(models.Preparation.body_id).filter_by(**by_application))
         ),
-        asked=frozenset(point.key for point in open_completion.points)
+        pages_to_complete=frozenset(point.key for point in open_completion.points)
         if open_completion
         else frozenset(),
     )

@@ -29,7 +29,7 @@ from app.funding.applications.domain.refusals import (
     build_error,
     build_warning,
 )
-from app.funding.applications.domain.tailoring import Ask, TailoredForm, find_section
+from app.funding.applications.domain.tailoring import Requirement, TailoredForm, find_section
 from app.kernel.core.money import NBSP
 
 
@@ -69,7 +69,7 @@ def _applies_to_form(form: TailoredForm, problem: FormProblem) -> bool:
     names = {field.name for field in page.fields} if page else set()
     if problem.code == budget.DISAGREES:  # about two tables, of which the costs may be there alone
         return "costs" in names
-    is_optional = form.get_requirement(problem.section, problem.field) is Ask.OPTIONAL
+    is_optional = form.get_requirement(problem.section, problem.field) is Requirement.OPTIONAL
     return problem.field.partition("-")[0] in names and not (
         is_optional and problem.level == "error"
     )

@@ -116,7 +116,7 @@ def _validate_points(title_by_key: Mapping[str, str], points: Sequence[tuple[str
 
 
 @dataclass(frozen=True, slots=True)
-class Letter:
+class CompletionEmail:
     """The content of a request's e-mails; ``points`` are (page title, text) pairs."""
 
     due_on: date

@@ -84,7 +84,7 @@ class BudgetForm(SectionForm):
         ]
         return super().find_field(tuple(steps))
 
-    def counted(self) -> ApplicationBudget:
+    def to_budget(self) -> ApplicationBudget:
         """Convert the current input to a budget, even if it has errors."""
         return read_budget(parse_answers(self.page, self.content())[0])
 

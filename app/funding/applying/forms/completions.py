@@ -7,7 +7,7 @@ from typing import Any, Self
 from wtforms import Field, RadioField
 from wtforms.validators import InputRequired
 
-from app.funding.applications.domain.tailoring import START_WORDS, Start
+from app.funding.applications.domain.tailoring import START_WORDS, FormPreset
 from app.funding.applications.forms import NumbersForm
 from app.funding.applications.models import Call
 from app.kernel.http.forms import ConfirmForm, DateField, LongTextField, PrintedTextField
@@ -90,11 +90,13 @@ class FullApplicationRequestForm(NumbersForm):
     def with_choices(cls, calls: Iterable[Call], due_on: date) -> Self:
         """Build the form, offering the preset forms and the calls' customised forms."""
         form = cls(due_on=due_on)
-        preset_choices = {str(start): START_WORDS[start] for start in (Start.WHOLE, Start.SHORT)}
+        preset_choices = {
+            str(start): START_WORDS[start] for start in (FormPreset.WHOLE, FormPreset.SHORT)
+        }
         form.asks.choices = preset_choices | {
             str(call.id): f"Som i utlysningen {call.title}"
             for call in calls
-            if call.own_form and call.form.start in {Start.WHOLE, Start.SHORT}
+            if call.own_form and call.form.start in {FormPreset.WHOLE, FormPreset.SHORT}
         }
         return form
 

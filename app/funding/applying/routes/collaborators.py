@@ -62,7 +62,7 @@ def _build_invitation_kwargs(application_id: int) -> dict[str, Any]:
     application_url = application_routes.build_application_url(application_id)
     return {
         "application_id": application_id,
-        "link_of": application_routes.build_invitation_url,
+        "build_link": application_routes.build_invitation_url,
         "page": application_url,
     }
 

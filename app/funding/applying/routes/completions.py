@@ -80,7 +80,7 @@ def ask_for_whole(application: Application, _: Access) -> ViewResponse:
             application_id=application.id,
             form=calls[form_choice].form
             if form_choice in calls
-            else tailoring.build_preset_form(tailoring.Start(form_choice)),
+            else tailoring.build_preset_form(tailoring.FormPreset(form_choice)),
             due_on=form.due_on.data or clock.today(),
             message=form.message.data or "",
         ):

@@ -78,7 +78,7 @@ class FormNavigation:
     states: Mapping[str, SectionState]
     lacks: Sequence[refusals.FormProblem]
     writable: bool
-    asked: Mapping[str, str]
+    completion_requests: Mapping[str, str]
     waiting: Mapping[str, int]
     files: int
 
@@ -102,7 +102,7 @@ class FormNavigation:
                 self._build_menu_item(page_key, current=page_key == key) for page_key in self.titles
             ],
             "remarks": collaborators.load_comments_context(self.application.id, key),
-            "asked": self.asked.get(key, ""),
+            "asked": self.completion_requests.get(key, ""),
             "previous": self._build_link(keys[index - 1]),
             "following": self._build_link(keys[index + 1]),
         }
@@ -126,8 +126,12 @@ class FormNavigation:
         return {"href": url, "text": text, "state": kind, "word": label, "current": current}
 
     def _get_status(self, key: str) -> tuple[str, str]:
-        if self.asked:
-            return ("missing", "ska kompletteras") if key in self.asked else ("locked", "låst")
+        if self.completion_requests:
+            return (
+                ("missing", "ska kompletteras")
+                if key in self.completion_requests
+                else ("locked", "låst")
+            )
         if key == FILES and self.list_problems(FILES):
             return "missing", "något saknas"
         if key == FILES:
@@ -151,7 +155,9 @@ def _load_navigation(application: Application, access: Access, rows: Rows) -> Fo
         states=checked.states,
         lacks=checked.lacks,
         writable=access.can_be_written,
-        asked={point.key: point.text for point in open_request.points} if open_request else {},
+        completion_requests={point.key: point.text for point in open_request.points}
+        if open_request
+        else {},
         waiting=queries.count_unsettled_comments(session, application.id),
         files=len(application_queries.list_attachments(session, application.id)),
     )
@@ -198,7 +204,7 @@ def save_section(application_id: int, key: str) -> ViewResponse:
             key=key,
             version=form.version.data or 0,
             content=form.content(),
-            seen=form.seen_answers,
+            base_fingerprints=form.seen_answers,
             no_personal_numbers=form.no_personal_numbers.data or (),
             what_number=form.what_number.data or "",
         )
@@ -284,7 +290,7 @@ def _render_section_page(
         }
     if not isinstance(form, BudgetForm):
         return form.render("funding/applying/section.html", page=page, **context)
-    budget = form.counted()
+    budget = form.to_budget()
     return form.render(
         "funding/applying/budget.html",
         page=page,

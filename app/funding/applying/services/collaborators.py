@@ -130,7 +130,7 @@ def replace_contact(
     application_id: int,
     colleague: Colleague,
     leaving_id: int | None,
-    link_of: Callable[[str], str],
+    build_link: Callable[[str], str],
     page: str,
 ) -> Collaborator:
     """Make a person the application's submitter, optionally removing another.
@@ -142,12 +142,14 @@ def replace_contact(
     """
     application = application_queries.get_application_for_update(session, application_id)
     earlier_recipients = notifications.list_recipients(session, application)
-    person = ensure_applicant_login(session, actor=actor, colleague=colleague, link_of=link_of)
+    person = ensure_applicant_login(
+        session, actor=actor, colleague=colleague, build_link=build_link
+    )
     if person.id == leaving_id:
         raise DomainError("application.replaced_by_same", field="email", name=person.name)
     collaborator_by_person = {
-        one.person_id: one
-        for one in application_queries.list_collaborators(session, application_id)
+        collaborator.person_id: collaborator
+        for collaborator in application_queries.list_collaborators(session, application_id)
     }
     new_contact = collaborator_by_person.get(person.id) or add_collaborator(
         session, actor, application, person, WriterPart.SUBMIT

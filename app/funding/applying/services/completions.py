@@ -177,7 +177,7 @@ def request_full_application(
         DomainError: ``completion.no_idea``, and what :func:`request` says no to.
     """
     application = application_queries.get_application_for_update(session, application_id)
-    if application.form.start is not tailoring.Start.IDEA:
+    if application.form.start is not tailoring.FormPreset.IDEA:
         raise DomainError("completion.no_idea")
     application.form_version, application.own_form = form.version, tailoring.serialize_form(form)
     points = [(page.key, page.lead) for page in tailoring.list_sections(form)]
@@ -237,10 +237,10 @@ def _send_request(
     notifications.queue_emails(session, application, email, attachments=attachments)
 
 
-def build_email_content(completion: CompletionRequest) -> completions.Letter:
+def build_email_content(completion: CompletionRequest) -> completions.CompletionEmail:
     """Build the content for a request's e-mails, with an absolute link to it."""
     title_by_key = completions.map_all_section_titles(completion.application.form_version)
-    return completions.Letter(
+    return completions.CompletionEmail(
         due_on=completion.due_on,
         points=[(title_by_key[point.key], point.text) for point in completion.points],
         message=completion.message,

@@ -30,7 +30,7 @@ from app.funding.applications.domain.merging import ConflictRow, build_conflict_
 from app.funding.applications.domain.refusals import AnswersRefused
 from app.funding.applications.domain.tailoring import (
     FILES,
-    Start,
+    FormPreset,
     build_preset_form,
     find_section,
     serialize_form,
@@ -100,7 +100,7 @@ def create_draft(
         call_id=call_id,
         extends_id=earlier.id if earlier else None,
         form_version=LATEST_FORM,
-        own_form=serialize_form(replace(build_preset_form(Start.FILE), own=()))
+        own_form=serialize_form(replace(build_preset_form(FormPreset.FILE), custom_questions=()))
         if as_file
         else form_source and serialize_form(replace(form_source.form, change=change)),
         kind=kind,
@@ -217,17 +217,17 @@ def save_section(
     key: str,
     version: int,
     content: Answers,
-    seen: Mapping[str, str] | None = None,
+    base_fingerprints: Mapping[str, str] | None = None,
     no_personal_numbers: Collection[str] = (),
     what_number: str = "",
 ) -> ApplicationSection:
     """Save one page's answers; partial answers are accepted, malformed ones refused.
 
-    ``version`` is the page's version that the writer began from, 0 before the first save. ``seen``
-    holds the fingerprints of the answers that the writer began from: with them, a field that only
-    somebody else has changed keeps that person's text. ``no_personal_numbers`` are numbers that the
-    writer confirms are not personnummer, and is not asked about again; ``what_number`` explains
-    them in the log.
+    ``version`` is the page's version that the writer began from, 0 before the first save.
+    ``base_fingerprints`` holds the fingerprints of the answers that the writer began from: with
+    them, a field that only somebody else has changed keeps that person's text.
+    ``no_personal_numbers`` are numbers that the writer confirms are not personnummer, and is not
+    asked about again; ``what_number`` explains them in the log.
 
     Raises:
         AnswersRefused: with a sentence for every place that is wrong.
@@ -252,7 +252,7 @@ def save_section(
             _describe_approved_numbers(page, new_numbers, what_number),
         )
     if row is not None and row.version_id != version:
-        merged = merge_answers(page, answers, row.content, seen)
+        merged = merge_answers(page, answers, row.content, base_fingerprints)
         if merged.disputed:
             raise _build_edit_conflict(
                 row, actor, build_conflict_rows(page, merged, content, row.content)

@@ -19,7 +19,7 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
 from app.funding.applications.domain import ApplicationState, changes, form
 from app.funding.applications.domain.refusals import FormProblem, build_error
-from app.funding.applications.domain.tailoring import Start, list_requested_attachments
+from app.funding.applications.domain.tailoring import FormPreset, list_requested_attachments
 from app.funding.applications.models import Application, Submission
 from app.funding.applications.services import (
     advance_application,
@@ -214,7 +214,7 @@ def get_expected_schedule(
     is_draft = application.state is ApplicationState.DRAFT
     if application.state not in application_domain.UNDECIDED and not (if_sent_now and is_draft):
         return ExpectedSchedule()
-    if application.form.start is Start.IDEA:  # the office reads it; it comes to no decision
+    if application.form.start is FormPreset.IDEA:  # the office reads it; it comes to no decision
         return ExpectedSchedule()
     preparation = preparation_queries.find_latest_round(session, application.id)
     prepared_on = preparation.meets_on if preparation else None
@@ -300,7 +300,7 @@ def submit_application(
         else datetime.combine(arrived_on, time(12), clock.STOCKHOLM)
     )
     is_file_application = (
-        application.form.start is Start.FILE
+        application.form.start is FormPreset.FILE
     )  # whoever reads the application reads the file
     if scan and is_file_application:
         scan_file = _validate_and_store_scan(session, actor, application, scan)

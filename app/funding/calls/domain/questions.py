@@ -14,11 +14,11 @@ from app.funding.applications.domain.form import (
     Section,
 )
 from app.funding.applications.domain.tailoring import (
-    Ask,
     CustomQuestion,
+    FormPreset,
     Place,
+    Requirement,
     Rhythm,
-    Start,
     TailoredForm,
 )
 from app.kernel.core.errors import DomainError
@@ -32,10 +32,10 @@ SENTENCES = {
     "call_form.twice": "Frågan ”{question}” står två gånger. Ta bort den ena.",
 }
 START_HELP = {
-    Start.WHOLE: "Alla delar, för en insats som ska pågå länge eller kosta mycket.",
-    Start.SHORT: "För små belopp: vad, för vilka, med vem och vad det kostar.",
-    Start.IDEA: "Några rader. Blir det något av idén följer svaren med till ansökan.",
-    Start.FILE: "Den sökande bifogar sin egen ansökan och svarar bara på det viktigaste.",
+    FormPreset.WHOLE: "Alla delar, för en insats som ska pågå länge eller kosta mycket.",
+    FormPreset.SHORT: "För små belopp: vad, för vilka, med vem och vad det kostar.",
+    FormPreset.IDEA: "Några rader. Blir det något av idén följer svaren med till ansökan.",
+    FormPreset.FILE: "Den sökande bifogar sin egen ansökan och svarar bara på det viktigaste.",
 }
 RHYTHM_WORDS = {
     Rhythm.HALF_YEAR: "Varje halvår, och en slutrapport",
@@ -43,7 +43,11 @@ RHYTHM_WORDS = {
     Rhythm.YEAR: "Varje år, och en slutrapport",
     Rhythm.FINAL: "Bara en slutrapport",
 }
-ASK_WORDS = {Ask.REQUIRED: "Krävs", Ask.OPTIONAL: "Valfri", Ask.OFF: "Frågas inte"}
+ASK_WORDS = {
+    Requirement.REQUIRED: "Krävs",
+    Requirement.OPTIONAL: "Valfri",
+    Requirement.OFF: "Frågas inte",
+}
 SORT_WORDS = {
     FieldType.LINE: "Kort text",
     FieldType.TEXT: "Lång text",
@@ -141,11 +145,11 @@ def apply_overview_answers(form: TailoredForm, answers: Answers) -> TailoredForm
     )
 
 
-def get_default_requirement(page: Section, question: Field) -> Ask:
+def get_default_requirement(page: Section, question: Field) -> Requirement:
     """Return whether the full form has a question as required or optional."""
     is_table = question.sort is FieldType.ROWS and page.key != BUDGET
     required = question.at_least > 0 if is_table else question.required
-    return Ask.REQUIRED if required else Ask.OPTIONAL
+    return Requirement.REQUIRED if required else Requirement.OPTIONAL
 
 
 def _iter_adjustable_questions(form: TailoredForm, page: Section) -> Iterator[Field]:
@@ -182,7 +186,11 @@ def build_part_editor(form: TailoredForm, page: Section) -> Section:
 
 def _build_requirement_choices(page: Section, question: Field) -> Mapping[str, str]:
     # The tables of the budget have to agree with each other: one is there, or it is not.
-    allowed = {get_default_requirement(page, question), Ask.OFF} if page.key == BUDGET else set(Ask)
+    allowed = (
+        {get_default_requirement(page, question), Requirement.OFF}
+        if page.key == BUDGET
+        else set(Requirement)
+    )
     return {
         str(requirement): label
         for requirement, label in ASK_WORDS.items()
@@ -243,11 +251,11 @@ def apply_part_answers(form: TailoredForm, page: Section, answers: Answers) -> T
     Raises:
         DomainError: on ``own``, when a question of the association's own cannot be asked.
     """
-    requirements: dict[Place, Ask] = {
+    requirements: dict[Place, Requirement] = {
         place: requirement for place, requirement in form.asks if place[0] != page.key
     }
     for question in _iter_adjustable_questions(form, page):
-        requirement = Ask(
+        requirement = Requirement(
             answers.get(f"{_ASK}{question.name}") or get_default_requirement(page, question)
         )
         if requirement is not get_default_requirement(page, question):
@@ -259,11 +267,14 @@ def apply_part_answers(form: TailoredForm, page: Section, answers: Answers) -> T
             *(question.label for question in custom_questions),
         ]
     )
-    other_pages_questions = (pair for pair in form.own if pair[0] != page.key)
+    other_pages_questions = (pair for pair in form.custom_questions if pair[0] != page.key)
     return replace(
         form,
         asks=frozenset(requirements.items()),
-        own=(*other_pages_questions, *((page.key, question) for question in custom_questions)),
+        custom_questions=(
+            *other_pages_questions,
+            *((page.key, question) for question in custom_questions),
+        ),
     )
 
 

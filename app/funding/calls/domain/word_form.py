@@ -200,12 +200,12 @@ class _PageReader:
     """Collects the answers of one form page while the file is read."""
 
     page: Section
-    left: list[ImportNote]
-    given: dict[str, Any] = field(default_factory=dict)
+    notes: list[ImportNote]
+    answers: dict[str, Any] = field(default_factory=dict)
     recognised: bool = False
 
     def add_note(self, where: str, why: str) -> None:
-        self.left.append(ImportNote(self.page.key, f"{self.page.title}: {where}", why))
+        self.notes.append(ImportNote(self.page.key, f"{self.page.title}: {where}", why))
 
     def read_table(self, table: Table, template_lines: Collection[str]) -> None:
         """Read the answers in one table: rows under headings, or question and answer pairs."""
@@ -249,12 +249,12 @@ class _PageReader:
             return
         if question is None:
             self.add_note(_quote(label), "Frågan eller tabellen finns inte i den här ansökan.")
-        elif question.name in self.given:
+        elif question.name in self.answers:
             self.add_note(
                 question.label, "Frågan är besvarad två gånger. Det första svaret är med."
             )
         else:
-            self.given |= self._parse_value(question, text, question.label)
+            self.answers |= self._parse_value(question, text, question.label)
 
     def _read_rows(self, question: Field, rows: Table) -> None:
         self.recognised = True
@@ -266,14 +266,14 @@ class _PageReader:
                 )
                 if not re.search(r"\d", cells[-1]):
                     continue
-                if _is_subtotal(cells[-1], self.given.get(question.name, [])):
+                if _is_subtotal(cells[-1], self.answers.get(question.name, [])):
                     self.add_note(
                         where, f"{row_description} är en summa av raderna ovanför, och är inte med."
                     )
                     continue
                 where = f"{where}, {row_description}"
             if "".join(cells).strip() and (row := self._parse_row(question.fields, cells, where)):
-                self.given.setdefault(question.name, []).append(row)
+                self.answers.setdefault(question.name, []).append(row)
 
     def _parse_row(
         self, columns: Sequence[Field], cells: Sequence[str], where: str
@@ -306,7 +306,7 @@ class _PageReader:
         """Give a cost a category so its amount is kept: the row above's, or the last one."""
         if "category" in row:
             return row
-        earlier_costs = self.given.get("costs")
+        earlier_costs = self.answers.get("costs")
         category = (
             earlier_costs[-1]["category"]
             if earlier_costs and not category_text
@@ -349,16 +349,18 @@ class _PageReader:
 
     def overlay_on(self, before: Answers) -> dict[str, Any] | None:
         """Overlay the parsed answers on the earlier ones, dropping any that cause errors."""
-        if not self.given:
+        if not self.answers:
             return None
-        parsed = self.given | (_pivot_costs(self.given["costs"]) if "costs" in self.given else {})
+        parsed = self.answers | (
+            _pivot_costs(self.answers["costs"]) if "costs" in self.answers else {}
+        )
         merged, errors = answers.parse_answers(
             self.page, {**before, **parsed}, answers.list_personal_numbers(before)
         )
         if not errors:
             return merged
         name = "costs" if errors[0].path[0] == "periods" else str(errors[0].path[0])
-        if name not in self.given:
+        if name not in self.answers:
             self.add_note(
                 "hela delen", f"Svaren går inte ihop med det som redan står. {errors[0].text}"
             )
@@ -367,7 +369,7 @@ class _PageReader:
             next(question.label for question in self.page.fields if question.name == name),
             errors[0].text,
         )
-        del self.given[name]
+        del self.answers[name]
         return self.overlay_on(before)
 
 

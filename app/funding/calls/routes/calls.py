@@ -88,7 +88,7 @@ def call_new() -> ViewResponse:
             services.create_call,
             actor=require_actor(),
             facts=form.to_facts(),
-            start=calls_by_id.get(form.start.data) or tailoring.Start(form.start.data),
+            start=calls_by_id.get(form.start.data) or tailoring.FormPreset(form.start.data),
         )
     ):
         message = "Utlysningen är sparad. Se över frågorna, och publicera den när den är klar."
@@ -145,7 +145,7 @@ def call_invite(call_id: int) -> ViewResponse:
     if form.run_on_submit(
         services.invite_to_call,
         call_id=call_id,
-        link_of=build_invitation_url,
+        build_link=build_invitation_url,
         page_of=build_application_url,
     ):
         return flash_and_redirect(form.mailed, "applications.call", call_id=call_id)
@@ -238,7 +238,7 @@ def _request_sign_up_link(call_id: int, form: NamedForm) -> None:
             session,
             call_id=call_id,
             asker=SignUpRequester(*form.who, address=client_network()),
-            link_of=lambda token: build_absolute_url("funding.begin", token=token),
+            build_link=lambda token: build_absolute_url("funding.begin", token=token),
             login_page=build_absolute_url("applications.start", utlysning=call_id),
         )
 
@@ -274,7 +274,7 @@ def begin_post(token: str) -> ViewResponse:
     try:
         with db.transaction() as session:
             application, link = sign_ups.use_sign_up(
-                session, token=token, link_of=build_invitation_url
+                session, token=token, build_link=build_invitation_url
             )
     except DomainError as error:
         return _render_lapsed_link(error)

@@ -62,7 +62,7 @@ def _save_on_submit(form: SectionForm, call: Call, part: Section | None) -> bool
             part=part,
             version=form.version.data or 0,
             content=form.content(),
-            seen=form.seen_answers,
+            base_fingerprints=form.seen_answers,
         )
     )
 
@@ -133,7 +133,7 @@ def call_start(call_id: int) -> ViewResponse:
         services.reset_form_to_preset,
         actor=require_actor(),
         call_id=call_id,
-        start=tailoring.Start(form.start.data),
+        start=tailoring.FormPreset(form.start.data),
     ):
         call = calls.get_call(db.session(), call_id)
         return render_template("funding/calls/call_start.html", form=form, call=call), 422

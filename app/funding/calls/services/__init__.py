@@ -7,7 +7,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.funding.applications import services
-from app.funding.applications.domain.tailoring import Start, build_preset_form, serialize_form
+from app.funding.applications.domain.tailoring import FormPreset, build_preset_form, serialize_form
 from app.funding.applications.models import Application, Call
 from app.funding.applications.queries.calls import get_call as call_by_id
 from app.funding.applications.services import Colleague, record_audit
@@ -39,7 +39,7 @@ _LABELS = {
 
 
 def create_call(
-    session: Session, *, actor: Actor, facts: CallFacts, start: Start | Call = Start.WHOLE
+    session: Session, *, actor: Actor, facts: CallFacts, start: FormPreset | Call = FormPreset.WHOLE
 ) -> Call:
     """Create an unpublished call whose form is a preset or a copy of another call's.
 
@@ -118,13 +118,13 @@ def invite_to_call(
     actor: Actor,
     call_id: int,
     colleague: Colleague,
-    link_of: Callable[[str], str],
+    build_link: Callable[[str], str],
     page_of: Callable[[int], str],
 ) -> Application:
     """Create a draft with a named person as its submitter, and e-mail them.
 
-    ``link_of`` builds a new login's one-time link from its token, and ``page_of`` an application's
-    URL from its id.
+    ``build_link`` builds a new login's one-time link from its token, and ``page_of`` an
+    application's URL from its id.
 
     Raises:
         DomainError: on ``family_name`` or ``email``; ``application.call_closed`` after the last
@@ -134,7 +134,7 @@ def invite_to_call(
     if call.closes_on is not None and clock.today() > call.closes_on:
         raise DomainError("application.call_closed")
     person = services.ensure_applicant_login(
-        session, actor=actor, colleague=colleague, link_of=link_of
+        session, actor=actor, colleague=colleague, build_link=build_link
     )
     draft = drafts.create_draft(session, actor=actor, call_id=call.id, collaborator_id=person.id)
     collaborators.notify_added_collaborator(

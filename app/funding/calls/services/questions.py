@@ -18,7 +18,7 @@ from app.kernel.text.sensitive import scan_data
 
 
 def reset_form_to_preset(
-    session: Session, *, actor: Actor, call_id: int, start: tailoring.Start
+    session: Session, *, actor: Actor, call_id: int, start: tailoring.FormPreset
 ) -> Call:
     """Replace a call's form with a preset; the audit log keeps the old one."""
     call = call_by_id(session, call_id)
@@ -35,12 +35,12 @@ def change_form(
     part: Section | None,
     version: int,
     content: Answers,
-    seen: Mapping[str, str] | None,
+    base_fingerprints: Mapping[str, str] | None,
 ) -> Call:
     """Save a call's form editor, for one page or the overview; begun drafts are unchanged.
 
-    ``content`` answers the editor page from ``domain.questions``; ``seen`` is as for an
-    application.
+    ``content`` answers the editor page from ``domain.questions``; ``base_fingerprints`` is as for
+    an application.
 
     Raises:
         AnswersRefused: with a sentence for every place that is wrong.
@@ -60,7 +60,7 @@ def change_form(
         raise refusals.AnswersRefused(errors)
     if call.version_id != version:
         merged = merging.merge_answers(
-            page, new_answers, answers.parse_answers(page, stored_answers)[0], seen
+            page, new_answers, answers.parse_answers(page, stored_answers)[0], base_fingerprints
         )
         if merged.disputed:
             fields = merging.build_conflict_rows(page, merged, content, stored_answers)

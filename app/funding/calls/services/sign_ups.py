@@ -41,13 +41,13 @@ def request_sign_up_link(
     *,
     call_id: int,
     asker: SignUpRequester,
-    link_of: Callable[[str], str],
+    build_link: Callable[[str], str],
     login_page: str,
 ) -> None:
     """E-mail a one-time sign-up link, or the login page to somebody who has a login.
 
     The caller cannot tell the two apart, nor that an e-mail address has reached its limit: the
-    result is the same. ``link_of`` builds a link from a token.
+    result is the same. ``build_link`` builds a link from a token.
 
     Raises:
         DomainError: ``application.call_closed``; ``application.too_many_sign_ups`` from the same
@@ -87,8 +87,8 @@ def request_sign_up_link(
     session.flush()
     if user is not None and user.closed_at is not None:
         return  # only the office opens a login that it has closed
-    link = link_of(token) if token else login_page
-    notifications.queue_sign_up(session, sign_up_row, link=link, known=has_login)
+    link = build_link(token) if token else login_page
+    notifications.queue_sign_up(session, sign_up_row, link=link, has_account=has_login)
 
 
 def _require_open_call(call: Call) -> None:
@@ -123,12 +123,12 @@ def get_usable_sign_up(session: Session, token: str) -> SignUp:
 
 
 def use_sign_up(
-    session: Session, *, token: str, link_of: Callable[[str], str]
+    session: Session, *, token: str, build_link: Callable[[str], str]
 ) -> tuple[Application, str]:
     """Consume a sign-up link: create person, login and draft; return draft and next URL.
 
     Other links for the same call and e-mail address are consumed too. Called on POST only, since
-    mail scanners open links. ``link_of`` builds the link for choosing a password from its token.
+    mail scanners open links. ``build_link`` builds the link for choosing a password from its token.
     The URL is empty for somebody who has got a login since.
 
     Raises:
@@ -145,12 +145,16 @@ def use_sign_up(
     links: list[str] = []
 
     def build_and_remember_link(new_token: str) -> str:
-        links.append(link_of(new_token))
+        links.append(build_link(new_token))
         return links[-1]
 
     colleague = Colleague(sign_up_row.given_name, sign_up_row.family_name, sign_up_row.email)
     person = services.ensure_applicant_login(
-        session, actor=None, colleague=colleague, link_of=build_and_remember_link, self_service=True
+        session,
+        actor=None,
+        colleague=colleague,
+        build_link=build_and_remember_link,
+        self_service=True,
     )
     user = db.or_404(accounts.find_user_by_email(session, sign_up_row.email))
     applicant = Actor(user.id, person.id, person.name)

@@ -28,7 +28,7 @@ def build_columns(
 
 
 def _list_answers(form: tailoring.TailoredForm, content: Content) -> Iterator[tuple[Field, Any]]:
-    own_names = {question.name for _, question in form.own}
+    own_names = {question.name for _, question in form.custom_questions}
     for page in tailoring.list_sections(form):
         for field in page.fields:
             if field.name in own_names:

@@ -25,7 +25,7 @@ from app.funding.applications.domain import (
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.differences import format_answers
 from app.funding.applications.domain.form import BUDGET, CONTACT_ROLES, Content
-from app.funding.applications.domain.tailoring import FILES, Start
+from app.funding.applications.domain.tailoring import FILES, FormPreset
 from app.funding.applications.models import Application, CompletionRequest
 from app.funding.applying.domain.checks import PARTIES_CODE
 from app.funding.applying.domain.completions import map_all_section_titles, map_section_titles
@@ -369,7 +369,9 @@ def workspace(application_id: int) -> ViewResponse:
         application=application,
         office=can_handle,
         pending=is_pending,
-        is_idea=is_pending and not access.completion_open and application.form.start is Start.IDEA,
+        is_idea=is_pending
+        and not access.completion_open
+        and application.form.start is FormPreset.IDEA,
         undecided=is_pending or application.state is ApplicationState.ON_AGENDA,
         state=_get_status(application, access),
         steps=_build_step_rows(application, access, progress),

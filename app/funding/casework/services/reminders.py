@@ -31,7 +31,7 @@ _AGREEMENT_TIME = timedelta(days=14)
 _AGREEMENT_DAYS = (0, 14)
 
 
-def awaited(session: Session, today: date) -> list[Awaited]:
+def list_awaited(session: Session, today: date) -> list[Awaited]:
     """List the outstanding completions, opinions, drafts and signatures to remind about."""
     return [
         *_iter_awaited_completions(session),
@@ -78,7 +78,7 @@ def _iter_awaited_completions(session: Session) -> Iterator[Awaited]:
     for completion in reminders.list_open_completion_requests(session):
         yield Awaited(
             subject=completion,
-            filed=completion.application,
+            filed_under=completion.application,
             title=_get_display_name(completion.application),
             thing="kompletteringen",
             who=completion.application.organisation,
@@ -87,8 +87,8 @@ def _iter_awaited_completions(session: Session) -> Iterator[Awaited]:
             place=build_application_path(
                 completion.application, f"/komplettering/{completion.number}"
             ),
-            letter=partial(_build_completion_reminder, session, completion),
-            noted=partial(setattr, completion, "reminded_at"),
+            build_email=partial(_build_completion_reminder, session, completion),
+            on_reminded=partial(setattr, completion, "reminded_at"),
         )
 
 
@@ -128,7 +128,7 @@ def _iter_awaited_opinions(session: Session) -> Iterator[Awaited]:
                 since=clock.local_date(preparation.assigned_at),
                 due_on=due_on,
                 place=build_application_path(preparation.application, "/beredning"),
-                letter=partial(_build_opinion_reminder, session, preparation, due_on),
+                build_email=partial(_build_opinion_reminder, session, preparation, due_on),
             )
 
 
@@ -160,7 +160,7 @@ def _iter_awaited_drafts(session: Session, today: date) -> Iterator[Awaited]:
             since=clock.local_date(draft.created_at),
             due_on=last_day,
             days=_DRAFT_DAYS,
-            letter=partial(_build_draft_reminder, session, draft, last_day),
+            build_email=partial(_build_draft_reminder, session, draft, last_day),
         )
 
 
@@ -183,7 +183,7 @@ def _iter_awaited_signatures(session: Session) -> Iterator[Awaited]:
         offered_on = clock.local_date(offered_at)
         yield Awaited(
             subject=agreement,
-            filed=agreement.application,
+            filed_under=agreement.application,
             title=_get_display_name(agreement.application),
             thing="att underteckna överenskommelsen",
             who=agreement.application.organisation,
@@ -191,7 +191,7 @@ def _iter_awaited_signatures(session: Session) -> Iterator[Awaited]:
             due_on=offered_on + _AGREEMENT_TIME,
             days=_AGREEMENT_DAYS,
             place=build_application_path(agreement.application, "/overenskommelse"),
-            letter=partial(_build_agreement_reminder, session, agreement, offered_on),
+            build_email=partial(_build_agreement_reminder, session, agreement, offered_on),
         )
 
 

@@ -37,7 +37,7 @@ def can_write_request(session: Session, actor: Actor, initiative: Initiative) ->
     return actor.may(WRITE_REQUEST, reports.load_writer_access(session, initiative))
 
 
-def places(grants: Iterable[Application]) -> dict[int, str]:
+def map_decision_urls_by_application(grants: Iterable[Application]) -> dict[int, str]:
     """Map application ids to the URL where the user can read each one's §."""
     cited = {application.id: application.decision_cited for application in grants}
     url_by_decision = map_decision_urls(db.session(), require_actor(), set(cited.values()))

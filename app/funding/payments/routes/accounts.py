@@ -62,7 +62,7 @@ def show(initiative_id: int) -> ViewResponse:
         plan=initiatives.list_planned_payments(session, initiative),
         grants=grants,
         cutting=cutting,
-        places=routes.places([*grants, *cutting]),
+        places=routes.map_decision_urls_by_application([*grants, *cutting]),
         events=[
             entry
             for entry in initiatives.list_events(session, actor, initiative)

@@ -91,7 +91,9 @@ def index() -> ViewResponse:
         payments=paid,
         heading=Measure.PAID_IN_YEAR.heading(year),
         total=read_grants(session, [year]).total(Measure.PAID_IN_YEAR, year),
-        places=routes.places(grant for payment in paid for grant in payment.grants),
+        places=routes.map_decision_urls_by_application(
+            grant for payment in paid for grant in payment.grants
+        ),
         year=year,
         years=[
             listed_year

@@ -364,7 +364,7 @@ def _render_request_page(
         if payment_request.state in domain.NEXT_STEP
         else [],
         grants=grants,
-        places=routes.places(grants),
+        places=routes.map_decision_urls_by_application(grants),
         reads_files=actor.may(domain.READ_EVIDENCE, initiatives.load_access(session, initiative))
         or _is_former_payee(payment_request),
         inside=can_read_money,

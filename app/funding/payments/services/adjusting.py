@@ -46,7 +46,7 @@ class Adjustment:
     """Who adjusts which initiative's money and why, and the account version they saw."""
 
     actor: Actor
-    found: Initiative
+    initiative: Initiative
     version: int
     note: str
 
@@ -62,18 +62,18 @@ class Claim:
 
 
 def _lock_and_load_account(session: Session, adjustment: Adjustment) -> Account:
-    queries.lock_initiative(session, adjustment.found)
-    if adjustment.version != queries.get_account_version(session, adjustment.found):
+    queries.lock_initiative(session, adjustment.initiative)
+    if adjustment.version != queries.get_account_version(session, adjustment.initiative):
         raise DomainError("payment.changed")
     require_no_personal_numbers(note=adjustment.note)
-    return queries.get_account(session, adjustment.found)
+    return queries.get_account(session, adjustment.initiative)
 
 
 def _log_adjustment(session: Session, adjustment: Adjustment, action: str, log_text: str) -> None:
     _record_audit(
         session,
         adjustment.actor,
-        adjustment.found,
+        adjustment.initiative,
         action,
         f"{log_text}: {adjustment.note}" if adjustment.note else log_text,
     )
@@ -84,7 +84,7 @@ def _add_line_changes(
 ) -> None:
     session.add_all(
         LineChange(
-            initiative_id=adjustment.found.id,
+            initiative_id=adjustment.initiative.id,
             text=key.text,
             year=key.year,
             ore=ore,
@@ -108,7 +108,7 @@ def move_between_lines(
 ) -> None:
     """Move money between two costs of a year; raises DomainError beyond the limit (rule MOVE)."""
     account = _lock_and_load_account(session, entry)
-    _require_no_offered_agreement(session, entry.found)
+    _require_no_offered_agreement(session, entry.initiative)
     rules.validate_move(
         account, source, target, ore, organisation.get_charter(session).move_percent
     )
@@ -116,18 +116,18 @@ def move_between_lines(
     if parts := rules.compute_rebooking(account, source, target, ore):
         kind, columns = PaymentKind.REBOOKED, {"paid_on": clock.today(), "note": entry.note}
         payment_id = services.add_payment(
-            session, entry.actor, entry.found, kind, parts, **columns
+            session, entry.actor, entry.initiative, kind, parts, **columns
         ).id
     _add_line_changes(session, entry, {source: ore}, target=target.text, payment_id=payment_id)
     move_text = f"{format_kronor(ore)} från {source} till {target}"
     _log_adjustment(session, entry, "moved", f"flyttade {move_text}")
     email = render_email(
         "funding/payments/email/budget_moved.txt",
-        initiative=entry.found,
+        initiative=entry.initiative,
         transfer=move_text,
         note=entry.note,
     )
-    notifications.queue_to_owner(session, entry.found, email)
+    notifications.queue_to_owner(session, entry.initiative, email)
 
 
 def release_to_frame(
@@ -142,11 +142,11 @@ def release_to_frame(
     _log_adjustment(session, adjustment, "released", f"återförde {total} till ramen")
     email = render_email(
         "funding/payments/email/funds_released.txt",
-        initiative=adjustment.found,
+        initiative=adjustment.initiative,
         amount=total,
         note=adjustment.note,
     )
-    notifications.queue_to_owner(session, adjustment.found, email)
+    notifications.queue_to_owner(session, adjustment.initiative, email)
 
 
 def _validate_payment_day(initiative: Initiative, day: date) -> None:
@@ -167,13 +167,13 @@ def record_earlier_payment(
     """
     account = _lock_and_load_account(session, adjustment)
     services.raise_first(rules.check_within_grant(account, amounts))
-    _validate_payment_day(adjustment.found, day)
+    _validate_payment_day(adjustment.initiative, day)
     parts = rules.allocate_to_grants(account, amounts)
-    adjustment.found.payments_missing = False
+    adjustment.initiative.payments_missing = False
     payment = services.add_payment(
         session,
         adjustment.actor,
-        adjustment.found,
+        adjustment.initiative,
         PaymentKind.EARLIER,
         parts,
         paid_on=day,
@@ -191,7 +191,7 @@ def record_earlier_payment(
 def record_no_earlier_payments(session: Session, adjustment: Adjustment) -> None:
     """Record that nothing has been paid without a request in Klubba."""
     _lock_and_load_account(session, adjustment)
-    adjustment.found.payments_missing = False
+    adjustment.initiative.payments_missing = False
     _log_adjustment(
         session, adjustment, "nothing_earlier", "registrerade att inget har betalats ut tidigare"
     )
@@ -206,7 +206,7 @@ def record_repayment(
     to_frame: bool,
 ) -> Payment:
     """Record a repayment; either the frame gets it or the initiative keeps it."""
-    account, initiative = _lock_and_load_account(session, adjustment), adjustment.found
+    account, initiative = _lock_and_load_account(session, adjustment), adjustment.initiative
     services.raise_first(rules.check_repayable(account, amounts))
     _validate_payment_day(initiative, day)
     valid_payments = (
@@ -238,11 +238,11 @@ def record_repayment(
     )
     email = render_email(
         "funding/payments/email/repayment_received.txt",
-        initiative=adjustment.found,
+        initiative=adjustment.initiative,
         amount=total,
         note=adjustment.note,
     )
-    notifications.queue_to_owner(session, adjustment.found, email)
+    notifications.queue_to_owner(session, adjustment.initiative, email)
     return repayment
 
 
@@ -252,21 +252,21 @@ def claim_repayment(session: Session, adjustment: Adjustment, *, claim: Claim) -
 
 
 def _create_claim(session: Session, adjustment: Adjustment, account: Account, claim: Claim) -> None:
-    if queries.list_outstanding_claims(session, adjustment.found):
+    if queries.list_outstanding_claims(session, adjustment.initiative):
         raise DomainError("payment.claim_open")
     if not 0 < claim.ore <= account.paid:
         raise DomainError("payment.claim_amount", field="amount", paid=format_kronor(account.paid))
     if claim.due_on <= clock.today():
         raise DomainError("payment.claim_day", field="day")
     repayment_claim = RepaymentClaim(
-        initiative_id=adjustment.found.id,
+        initiative_id=adjustment.initiative.id,
         ore=claim.ore,
         giro=format_giro_account(claim.giro_kind, claim.giro),
         note=adjustment.note,
         made_on=clock.today(),
         due_on=claim.due_on,
     )
-    send_claim(session, adjustment.actor, adjustment.found, repayment_claim)
+    send_claim(session, adjustment.actor, adjustment.initiative, repayment_claim)
 
 
 def send_claim(
@@ -291,7 +291,7 @@ def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim 
     What was never paid goes back to the frame now, and what is claimed when it has come.
     """
     account = _lock_and_load_account(session, adjustment)
-    report_version_id = queries.map_unsettled_initiatives(session).get(adjustment.found)
+    report_version_id = queries.map_unsettled_initiatives(session).get(adjustment.initiative)
     if report_version_id is None:
         raise DomainError("payment.not_final")
     if account.unknown:
@@ -302,10 +302,12 @@ def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim 
     if parts := rules.compute_set_off(account):
         columns = {"paid_on": clock.today(), "note": "Kvittning vid slutreglering"}
         services.add_payment(
-            session, adjustment.actor, adjustment.found, PaymentKind.REBOOKED, parts, **columns
+            session, adjustment.actor, adjustment.initiative, PaymentKind.REBOOKED, parts, **columns
         )
         offset = f"{format_kronor(min(account.owed, account.left))} som fanns kvar att rekvirera"
-        _record_audit(session, adjustment.actor, adjustment.found, "set_off", f"kvittade {offset}")
+        _record_audit(
+            session, adjustment.actor, adjustment.initiative, "set_off", f"kvittade {offset}"
+        )
         set_off_text = f"{offset} har räknats av från det som inte har använts."
         adjustment, account = (
             replace(adjustment, note=f"{adjustment.note} {set_off_text}".strip()),
@@ -313,9 +315,11 @@ def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim 
         )
         if not claim:
             email = render_email(
-                "funding/payments/email/settled.txt", initiative=adjustment.found, text=set_off_text
+                "funding/payments/email/settled.txt",
+                initiative=adjustment.initiative,
+                text=set_off_text,
             )
-            notifications.queue_to_owner(session, adjustment.found, email)
+            notifications.queue_to_owner(session, adjustment.initiative, email)
     spare = rules.compute_releasable(account, {line.key: line.spare for line in account.lines})
     _add_line_changes(session, adjustment, spare)
     log_text = (
@@ -326,9 +330,11 @@ def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim 
         _create_claim(session, adjustment, account, claim)
     if account.left:
         email = render_email(
-            "funding/payments/email/balance_left.txt", initiative=adjustment.found, ore=account.left
+            "funding/payments/email/balance_left.txt",
+            initiative=adjustment.initiative,
+            ore=account.left,
         )
-        notifications.queue_to_owner(session, adjustment.found, email)
+        notifications.queue_to_owner(session, adjustment.initiative, email)
 
 
 def request_voiding(session: Session, adjustment: Adjustment, *, row: Payment) -> None:
@@ -360,7 +366,7 @@ def void_entry(session: Session, adjustment: Adjustment, *, row: VoidableEntry) 
     Raises:
         DomainError: for a payment unless another person has asked for it; when it is needed.
     """
-    before, initiative = _lock_and_load_account(session, adjustment), adjustment.found
+    before, initiative = _lock_and_load_account(session, adjustment), adjustment.initiative
     if isinstance(row, Payment):
         if row.doubted_by_id in {None, adjustment.actor.person_id}:
             raise DomainError("payment.same_striker")
@@ -385,11 +391,11 @@ def void_entry(session: Session, adjustment: Adjustment, *, row: VoidableEntry) 
     _log_adjustment(session, adjustment, "struck", f"makulerade posten {description}")
     email = render_email(
         "funding/payments/email/entry_voided.txt",
-        initiative=adjustment.found,
+        initiative=adjustment.initiative,
         entry=description,
         note=adjustment.note,
     )
-    notifications.queue_to_owner(session, adjustment.found, email)
+    notifications.queue_to_owner(session, adjustment.initiative, email)
 
 
 def void_releases_after_decision(session: Session, case_id: int) -> None:

@@ -256,7 +256,7 @@ class AgendaForm(forms.Form):
     with_brief = BooleanField("Beredningsunderlaget", default=True)
     with_application = BooleanField("Inskickad ansökan", default=True)
 
-    def offer(self, meetings: Iterable[MeetingAhead]) -> None:
+    def set_meeting_choices(self, meetings: Iterable[MeetingAhead]) -> None:
         """Set the meetings to choose among, preselecting the board's nearest one."""
         candidates = list(meetings)
         self.meeting_id.choices = {

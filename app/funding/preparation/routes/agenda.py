@@ -51,7 +51,7 @@ def put_on_agenda(application: Application, access: Access) -> ViewResponse:
     )
     placed_meeting_ids = {placement.meeting_id for placement in placements}
     on_agenda = application.state is ApplicationState.ON_AGENDA
-    form.offer(
+    form.set_meeting_choices(
         [meeting for meeting in upcoming_meetings if meeting.meeting_id in placed_meeting_ids]
         if on_agenda
         else upcoming_meetings

@@ -91,7 +91,7 @@ def opinion(token: str) -> ViewResponse:
         files=files,
         has_withheld=bool(withheld),
         visible=can_see_opinions(
-            unbound=False, own=[row.state for row in link.opinions], others_open=True
+            unbound=False, own_states=[row.state for row in link.opinions], others_open=True
         ),
         hints=rounds.list_own_recusal_hints(
             session,

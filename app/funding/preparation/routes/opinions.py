@@ -57,7 +57,7 @@ class _OpinionContext:
     application: Application
     access: domain.Access
     standing: Preparation
-    own: list[Opinion]
+    own_opinions: list[Opinion]
     chosen: Opinion
 
     @property
@@ -190,7 +190,9 @@ def _render_opinion_page(context: _OpinionContext, form: OpinionForm) -> ViewRes
 def opinion_send(application_id: int, opinion_id: int) -> ViewResponse:
     """Show the opinion for a last review; on POST, send and lock it."""
     context = _load_opinion_context(application_id)
-    own_opinion = db.or_404({candidate.id: candidate for candidate in context.own}.get(opinion_id))
+    own_opinion = db.or_404(
+        {candidate.id: candidate for candidate in context.own_opinions}.get(opinion_id)
+    )
     form = VersionForm(version=own_opinion.version_id)
     if form.is_stale():
         return redirect_to_page(

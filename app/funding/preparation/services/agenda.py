@@ -13,7 +13,7 @@ from app.decisions.matters import services as matters
 from app.funding.applications import domain
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationEvent, ApplicationState, changes
-from app.funding.applications.domain.tailoring import Start
+from app.funding.applications.domain.tailoring import FormPreset
 from app.funding.applications.models import Application
 from app.funding.preparation import queries
 from app.funding.preparation.services import briefs, rounds
@@ -130,7 +130,7 @@ def list_application_papers(session: Session, application: Application) -> tuple
     """
     papers = []
     for submission in application_queries.list_submissions(session, application.id)[:1]:
-        is_cover = submission.form.start is Start.FILE
+        is_cover = submission.form.start is FormPreset.FILE
         title = "Försättsblad till ansökan" if is_cover else "Ansökan"
         papers.append(MatterPaper(f"{title}, {application.name}", submission.file_version_id))
         if is_cover:

@@ -186,7 +186,7 @@ def can_see_round_opinions(
     )
     return can_see_opinions(
         unbound=is_office(actor, None) or is_auditor(actor, None),
-        own=[
+        own_states=[
             opinion.state
             for opinion in relevant_opinions
             if opinion.member_organisation_id in own_member_ids

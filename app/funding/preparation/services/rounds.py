@@ -375,7 +375,7 @@ def list_own_recusal_hints(
 ) -> tuple[str, ...]:
     """List what suggests that a member organisation, or the person writing, is recused."""
     parties = domain.extract_involved_parties(queries.get_answers(session, access.application_id))
-    person = accounts.person(session, person_id)
+    person = accounts.get_person(session, person_id)
     seat_holder = SeatHolder(person.name, person.email, person.organisation)
     grounds = (
         *_list_writer_ground(person_id, access.parts),

@@ -105,7 +105,7 @@ def _render_report_page(
     session, period, row = db.session(), schedule.period(number), schedule.rows.get(number)
     versions, can_write = _list_readable_versions(schedule, number), _can_write(schedule)
     form.version.data = _get_row_version(schedule, number)
-    form.asks("Varför behövs den inte?" if period.unsent else "Vad behöver ändras?")
+    form.require_reason("Varför behövs den inte?" if period.unsent else "Vad behöver ändras?")
     changed = []
     if len(versions) > 1:
         sheet = replace(build_sheet(session, schedule, number), answers=versions[-1].answers)

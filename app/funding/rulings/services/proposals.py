@@ -27,7 +27,7 @@ PROPOSABLE = (application_domain.PENDING - {ApplicationState.SUBMITTED}) | {
 
 
 def save_proposal(
-    session: Session, *, actor: Actor, application_id: int, version: int, wanted: Ruling
+    session: Session, *, actor: Actor, application_id: int, version: int, proposed_ruling: Ruling
 ) -> ApplicationDecision:
     """Save the office's proposal; amounts are öre by (year, applied line).
 
@@ -41,7 +41,7 @@ def save_proposal(
     if application.state not in PROPOSABLE:
         raise DomainError("board.no_proposal_now")
 
-    ruling = validate_proposed_ruling(session, application, wanted)
+    ruling = validate_proposed_ruling(session, application, proposed_ruling)
     proposal = write_ruling(session, actor, application, Stage.PROPOSAL, ruling, version)
     clause_texts = list(compose_clauses(session, application, ruling))
     record_audit(

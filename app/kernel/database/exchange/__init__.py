@@ -36,11 +36,11 @@ _IDENTITY_COLUMNS = {"id", "version_id"}  # meaningless in another database
 class Omitted(NamedTuple):
     """Why a column is omitted from the file, and how to compute it on import.
 
-    ``made`` is called with the importer, the row's JSON, and the parent row.
+    ``compute`` is called with the importer, the row's JSON, and the parent row.
     """
 
     reason: str
-    made: Callable[[Importer, Json, Any], Any] | None = None
+    compute: Callable[[Importer, Json, Any], Any] | None = None
 
 
 class Field(NamedTuple):
@@ -61,7 +61,7 @@ class FilePart:
     through: str = "id"  # the attribute of the parent row that the ``parent`` column holds
     place: str = ""  # the column that holds the 1-based position in the list
     order: tuple[str, ...] = ("id",)
-    left: Mapping[str, Omitted] = field(default_factory=dict)
+    omitted: Mapping[str, Omitted] = field(default_factory=dict)
     instead: Mapping[Any, Any] = field(default_factory=dict)  # values replaced on export
     parts: Parts = field(default_factory=dict)
     least: int = 0
@@ -70,7 +70,7 @@ class FilePart:
     # an object keyed by this column,
     keyed: str = ""
     # or one object or null.
-    one: bool = False
+    single: bool = False
     # Columns that are set only once the sibling rows, or the child rows, exist.
     late: tuple[str, ...] = ()
     whole: bool = False  # imported last, each row with its children before the next row
@@ -80,7 +80,7 @@ class FilePart:
     def columns(self) -> Iterator[tuple[str, Column[Any]]]:
         """Yield the attribute name and column of everything that is exported."""
         for name, column in inspect(self.model).columns.items():
-            if name not in {*_IDENTITY_COLUMNS, self.parent, self.place, *self.left}:
+            if name not in {*_IDENTITY_COLUMNS, self.parent, self.place, *self.omitted}:
                 yield name, column
 
 
@@ -94,7 +94,7 @@ class Format:
     """
 
     name: str
-    what: str  # in Swedish, with its article: "sammanträdet"
+    noun: str  # in Swedish, with its article: "sammanträdet"
     title: str
     about: str
     key: str
@@ -475,7 +475,7 @@ def _part_schema(file_format: Format, part: FilePart | Parts) -> Json:
         return object_schema(properties, properties.keys() - file_format.later.keys())
     if part.shape:
         return part.shape()
-    if part.one:
+    if part.single:
         return {"anyOf": [_schema_ref(part), {"type": "null"}]}
     return _array_schema({"type": "string"} if part.only else _schema_ref(part), part.least)
 

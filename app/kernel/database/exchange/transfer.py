@@ -124,7 +124,7 @@ class Exporter:
         serialized = [self.serialize_row(part, row) for row in rows]
         if part.keyed:
             return {row_json.pop(part.keyed): row_json for row_json in serialized}
-        return (serialized[0] if serialized else None) if part.one else serialized
+        return (serialized[0] if serialized else None) if part.single else serialized
 
     def _sorted_rows(self, part: FilePart, parent_key: Any) -> Sequence[Any]:
         """Return a parent's rows in the order that the file lists them."""
@@ -274,7 +274,7 @@ def _iter_entries(part: FilePart, part_json: Any) -> Iterator[tuple[str, Json]]:
         return ((f".{key}", row_json) for key, row_json in part_json.items())
     return (
         iter([("", part_json)])
-        if part.one
+        if part.single
         else ((f"[{index}]", row_json) for index, row_json in enumerate(part_json))
     )
 
@@ -293,7 +293,7 @@ def _fill_missing_parts(parts: Parts, container: Json) -> None:
     """Add empty values for parts that are newer than the file."""
     for name, part in parts.items():
         if isinstance(part, FilePart):
-            container.setdefault(name, None if part.one else {} if part.keyed else [])
+            container.setdefault(name, None if part.single else {} if part.keyed else [])
         else:
             _fill_missing_parts(part, container.setdefault(name, {}))
 
@@ -336,7 +336,7 @@ def _unique_keys(file_format: Format, part: FilePart) -> tuple[tuple[str, ...], 
         field.name: field.key for field in file_format.fields(part) if field.name != part.keyed
     }
     constrained = [
-        set(constraint.columns.keys()) - {part.parent, *part.left}
+        set(constraint.columns.keys()) - {part.parent, *part.omitted}
         for constraint in part.model.__table__.constraints
         if isinstance(constraint, (PrimaryKeyConstraint, UniqueConstraint))
     ]
@@ -378,7 +378,7 @@ class Importer:
             raise ImportRefused([JsonProblem("$", format_error(error))]) from error
         except DBAPIError as error:
             message = (
-                f"databasen tar inte emot {self._format.what}, eftersom uppgifterna inte går ihop."
+                f"databasen tar inte emot {self._format.noun}, eftersom uppgifterna inte går ihop."
             )
             raise ImportRefused([JsonProblem("$", f"{message} ({error.orig})")]) from error
         return self.root
@@ -415,9 +415,9 @@ class Importer:
             if field.name not in part.late
         }
         computed = {
-            name: omitted.made(self, row_json, parent)
-            for name, omitted in part.left.items()
-            if omitted.made
+            name: omitted.compute(self, row_json, parent)
+            for name, omitted in part.omitted.items()
+            if omitted.compute
         }
         return from_file | computed
 
@@ -444,7 +444,7 @@ class Importer:
             part_json = [{part.only: row_json} for row_json in part_json]
         elif part.keyed:
             part_json = [{**row_json, part.keyed: key} for key, row_json in part_json.items()]
-        elif part.one:
+        elif part.single:
             part_json = [part_json] if part_json else []
         parent_id = None if parent is self.root else parent.id
         created = self.created_rows[part.model, parent_id] = []

@@ -423,7 +423,7 @@ class Panel:
     lacks: tuple[PanelLack, ...] = ()
     next_text: str = ""
     next_label: str = ""
-    own: tuple[PanelLink, ...] = ()  # what the reader still has to do when her seat has ended
+    remaining_tasks: tuple[PanelLink, ...] = ()  # for a reader whose seat has ended
 
 
 @dataclass(frozen=True, slots=True)

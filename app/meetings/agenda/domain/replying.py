@@ -44,7 +44,7 @@ class SummonedPerson:
 class SubstituteChanges:
     """What changes among the substitutes: (substitute, regular) pairs, and regulars without one."""
 
-    asked: tuple[tuple[int, int], ...] = ()
+    called_in: tuple[tuple[int, int], ...] = ()
     released: tuple[tuple[int, int], ...] = ()
     unserved: tuple[int, ...] = ()
 

@@ -274,7 +274,7 @@ def wish(day: date) -> ViewResponse:
         body_id=meeting.body_id,
         reason=WaitingReason.WISHED,
         kind=ItemKind.DECISION,
-        told=f"Föreslaget av {actor.name}",
+        source_label=f"Föreslaget av {actor.name}",
         source=f"wish:{meeting.id}:{actor.person_id}:{checksum}",
     ):
         flash("Förslaget är sparat. Kansliet avgör när ärendet tas upp.", "success")

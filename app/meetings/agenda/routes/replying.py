@@ -214,7 +214,7 @@ def _save_reply(
 ) -> None:
     common_kwargs: dict[str, Any] = {"actor": actor, "meeting": meeting, "person_id": person_id}
     replying.give_answer(
-        session, **common_kwargs, **form.service_kwargs, link_of=replying.build_reply_url
+        session, **common_kwargs, **form.service_kwargs, build_link=replying.build_reply_url
     )
 
 

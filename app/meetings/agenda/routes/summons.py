@@ -190,7 +190,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     )
     no_login = [
         convenee
-        for convenee in audience.told
+        for convenee in audience.to_email
         if convenee.email and convenee.person_id not in ids_with_login
     ]
     document_name = "den reviderade kallelsen" if previous_summons else "kallelsen"
@@ -209,7 +209,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         button_label=(
             f"Skicka {document_name} till {pluralize(audience.letters, 'en person', 'personer')}"
         ),
-        called=audience.told,
+        called=audience.to_email,
         removed=audience.removed,
         missing=[
             *parts.add_fix_links(
@@ -224,7 +224,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         # Those without an address are already in the list of what is missing.
         send_check=check_before_send(
             session,
-            (person.person_id for person in audience.told if person.email),
+            (person.person_id for person in audience.to_email if person.email),
             with_own_link=link_reader_ids,
         ),
         inside=summons_findings,

@@ -44,7 +44,7 @@ def _render_for_unseated_recipient(
 ) -> ViewResponse:
     """Render the page for a summoned user who has no seat today: only their own links."""
     panels = services.workspace_panels(session, meeting, actor)
-    own_links = [link for panel in panels for link in panel.own]
+    own_links = [link for panel in panels for link in panel.remaining_tasks]
     return render_template(
         "meetings/agenda/called.html",
         meeting=meeting,

@@ -61,7 +61,7 @@ def request_replies(
     *,
     meeting: Meeting,
     convened: Convened,
-    link_of: ReplyUrlBuilder | None = None,
+    build_link: ReplyUrlBuilder | None = None,
 ) -> dict[int, str]:
     """Create a reply row for everyone convened, and return their reply links by person id.
 
@@ -76,11 +76,11 @@ def request_replies(
     for person_id in person_ids:
         _create_or_reset_reply(session, meeting, person_id, rows.get(person_id))
     session.flush()
-    _update_substitutes(session, meeting, link_of=link_of)
-    if link_of is None:
+    _update_substitutes(session, meeting, build_link=build_link)
+    if build_link is None:
         return {}
     return {
-        person.person_id: link_of(seal_token(meeting, person.person_id, person.email))
+        person.person_id: build_link(seal_token(meeting, person.person_id, person.email))
         for person in people
     }
 
@@ -112,7 +112,7 @@ def give_answer(
     person_id: int,
     answer: ReplyAnswer,
     comment: str = "",
-    link_of: ReplyUrlBuilder | None = None,
+    build_link: ReplyUrlBuilder | None = None,
 ) -> Reply:
     """Save a person's reply; when a regular declines, ask the next substitute (rule SUB).
 
@@ -143,7 +143,7 @@ def give_answer(
     if changed:
         sentence = _describe_reply_for_log(actor, reply, ANSWER_WORDS[answer].lower())
         _record_audit(session, actor, meeting, "answered", sentence)
-        _update_substitutes(session, meeting, link_of=link_of, changed_reply=reply)
+        _update_substitutes(session, meeting, build_link=build_link, changed_reply=reply)
     return reply
 
 
@@ -159,14 +159,14 @@ def update_substitutes_after_lost_seats(session: Session) -> None:
     """Ask and release substitutes where somebody has lost their seat; run by the worker."""
     for meeting in list_meetings_with_lapsed_substitutions(session, clock.today()):
         queries.lock_meeting(session, meeting.id)
-        _update_substitutes(session, meeting, link_of=build_reply_url)
+        _update_substitutes(session, meeting, build_link=build_reply_url)
 
 
 def _update_substitutes(
     session: Session,
     meeting: Meeting,
     *,
-    link_of: ReplyUrlBuilder | None,
+    build_link: ReplyUrlBuilder | None,
     changed_reply: Reply | None = None,
 ) -> None:
     """Ask and release substitutes according to the replies, and notify them (rule SUB)."""
@@ -179,7 +179,7 @@ def _update_substitutes(
     regular_ids = {person.person_id for person in summoned if person.regular}
     substitute_ids = {person.person_id for person in summoned if person.substitute}
     replies_by_person = {row.person_id: row for row in rows}
-    notifier = _SubstituteNotifier(session, meeting, link_of)
+    notifier = _SubstituteNotifier(session, meeting, build_link)
     for substitute, regular in changes.released:
         row = replies_by_person[substitute]
         if substitute in substitute_ids and row.answer is not ReplyAnswer.ABSENT:
@@ -189,7 +189,7 @@ def _update_substitutes(
                 comes=regular in regular_ids,
             )
         row.serves_for_id = None
-    for substitute, regular in changes.asked:
+    for substitute, regular in changes.called_in:
         notifier.ask(replies_by_person[substitute], replies_by_person[regular])
     affected_regular_ids = {regular for _, regular in changes.released} | {
         changed_reply.person_id if changed_reply else 0
@@ -206,7 +206,7 @@ class _SubstituteNotifier:
 
     session: Session
     meeting: Meeting
-    link_of: ReplyUrlBuilder | None
+    build_link: ReplyUrlBuilder | None
 
     def release(self, row: Reply, regular_name: str, *, comes: bool) -> None:
         """Notify a substitute that the regular attends after all, or has lost the seat."""
@@ -238,9 +238,9 @@ class _SubstituteNotifier:
         self._send(regular, email)
 
     def _build_link(self, row: Reply) -> str:
-        if self.link_of is None:
+        if self.build_link is None:
             return ""
-        return self.link_of(seal_token(self.meeting, row.person_id, row.person.email))
+        return self.build_link(seal_token(self.meeting, row.person_id, row.person.email))
 
     def _send(self, recipient: Reply, email: Email) -> None:
         if recipient.person.email:

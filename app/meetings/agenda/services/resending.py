@@ -87,7 +87,7 @@ def resend_summons(
                 summons_email, link=own_links.get(person_id, link), own_link=person_id in own_links
             ),
             person=person,
-            sent=summons,
+            summons=summons,
             reply_link=replying.build_reply_url(token) if is_asked else "",
         )
         message.subject_type, message.subject_id = SENT_AGAIN, row_ids[person_id]

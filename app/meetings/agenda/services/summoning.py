@@ -66,15 +66,15 @@ summons_sent: Hook[[Session, Actor | None, Meeting], None] = Hook()
 class SummonsAudience(NamedTuple):
     """Who is e-mailed a summons, who already has it, and who is no longer convened."""
 
-    told: tuple[Convenee, ...]
-    kept: tuple[SummonsRecipient, ...] = ()
+    to_email: tuple[Convenee, ...]
+    already_summoned: tuple[SummonsRecipient, ...] = ()
     removed: tuple[Convenee, ...] = ()
     new: frozenset[int] = frozenset()  # the ids of those who have had no summons to the meeting
 
     @property
     def letters(self) -> int:
         """The number of people who are sent a summons or a cancellation."""
-        return len(self.told) + len(self.removed)
+        return len(self.to_email) + len(self.removed)
 
 
 def compute_audience(
@@ -198,18 +198,20 @@ def send_summons(
     summons_email = replace(
         summons_email, context=context, closed=needs_login, file=None if needs_login else file
     )
-    reply_links = request_replies(session, meeting=meeting, convened=convened, link_of=reply_link)
+    reply_links = request_replies(
+        session, meeting=meeting, convened=convened, build_link=reply_link
+    )
     _send_to_recipients(
-        session, meeting, summons, summons_email, audience.told, reply_links, audience.new
+        session, meeting, summons, summons_email, audience.to_email, reply_links, audience.new
     )
     if with_packet:
         _delay_emails_for_packet(session, actor, meeting, summons)
-    _carry_over_recipients(session, summons, audience.kept)
+    _carry_over_recipients(session, summons, audience.already_summoned)
     cancellation = replace(summons_email, kind=SummonsKind.CANCELLATION, file=None)
     for person in audience.removed:  # so that the meeting leaves their calendars
         if person.email:
             notifications.queue_summons(
-                session, meeting=meeting, mailing=cancellation, person=person, sent=summons
+                session, meeting=meeting, mailing=cancellation, person=person, summons=summons
             )
     summons_sent(session, actor, meeting)
     return summons
@@ -272,7 +274,8 @@ def _transition_to_summoned(
     )
     sentence += ", senare än arbetsordningen säger" * late
     facts = MeetingFacts(
-        items=len(context["arenden"]), recipients=len(audience.told) + len(audience.kept)
+        items=len(context["arenden"]),
+        recipients=len(audience.to_email) + len(audience.already_summoned),
     )
     event = MeetingEvent.SUMMON
     transition_meeting(
@@ -388,7 +391,7 @@ def _send_to_recipients(
                 meeting=meeting,
                 mailing=personal_email,
                 person=person,
-                sent=summons,
+                summons=summons,
                 reply_link=reply_links.get(person.person_id, ""),
             )
             session.flush()
@@ -519,7 +522,7 @@ def _send_reminders(session: Session, meeting: Meeting) -> None:
     for person in people:
         personal_link = own_links.get(person.person_id, link)
         notifications.queue_reminder(
-            session, meeting=meeting, sent=summons, person=person, link=personal_link
+            session, meeting=meeting, summons=summons, person=person, link=personal_link
         )
     if people:
         count_text = pluralize(len(people), "en person", "personer")

@@ -196,15 +196,16 @@ def enqueue_matter(
     case_id: int | None = None,
     presenter: str = "",
     not_before: date | None = None,
-    told: str = "",
+    source_label: str = "",
     source: str | None = None,
     earlier_item_id: int | None = None,
 ) -> WaitingMatter:
     """Queue a matter for a coming meeting of a body; one source is never queued twice.
 
-    ``source`` identifies its origin ("paragraph:12") and ``told`` says the same for readers ("§ 63,
-    24 februari 2017"). ``not_before`` is the day that it was postponed until. Annexes and election
-    details come from ``earlier_item_id``. ``actor`` is None when Klubba queues it automatically.
+    ``source`` identifies its origin ("paragraph:12") and ``source_label`` says the same for readers
+    ("§ 63, 24 februari 2017"). ``not_before`` is the day that it was postponed until. Annexes and
+    election details come from ``earlier_item_id``. ``actor`` is None when Klubba queues it
+    automatically.
 
     Raises:
         DomainError: ``waiting.no_heading`` on ``heading``.
@@ -224,7 +225,7 @@ def enqueue_matter(
         case_id=case_id,
         presenter=presenter.strip(),
         not_before=not_before,
-        told=told.strip(),
+        told=source_label.strip(),
         source=source,
         earlier_item_id=earlier_item_id,
         added_at=clock.now(),

@@ -3,7 +3,13 @@
 from collections.abc import Container, Iterator
 
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, format_question_suffix
-from app.meetings.minutes.domain.presence import Attendee, Change, Presence, PresenceTable, recused
+from app.meetings.minutes.domain.presence import (
+    Attendee,
+    Change,
+    Presence,
+    PresenceTable,
+    has_recusal,
+)
 from app.meetings.minutes.domain.sentences import list_remote_attendees
 from app.meetings.minutes.domain.terms import (
     BOARD,
@@ -84,7 +90,7 @@ def _check_duty_while_away(
     places = list_places_away(facts.table, person, change)
     if places:
         verb = _DUTIES[change.kind][0]
-        is_recused = recused(person, places[0], change.question)
+        is_recused = has_recusal(person, places[0], change.question)
         reason = "är jävig" if is_recused else "är inte med"
         yield Problem(
             "freeze.duty_while_away",
@@ -111,7 +117,7 @@ def list_places_away(table: PresenceTable, person: Attendee, change: Change) -> 
         return away
     if change.last is None and len(away) < len(places):
         return []
-    return [place for place in away if not recused(person, place, change.question)]
+    return [place for place in away if not has_recusal(person, place, change.question)]
 
 
 def _check_substitute_gets_seat(
@@ -124,7 +130,7 @@ def _check_substitute_gets_seat(
     question = change.question
     serving_ids = {s.person.id for place in places for s in facts.table.serving(place, question)}
     if person.id not in serving_ids and not all(
-        recused(person, place, question) for place in places
+        has_recusal(person, place, question) for place in places
     ):
         regular = facts.attendee(change.replaces_id)
         regular_attends = regular is not None and any(
@@ -178,7 +184,7 @@ def match_substitutes(table: PresenceTable, changed_ids: Container[int]) -> dict
         if p.seated
         and p.id not in replaced_ids
         and any(
-            table.presence_of(p, place) is Presence.AWAY and not recused(p, place)
+            table.presence_of(p, place) is Presence.AWAY and not has_recusal(p, place)
             for place in table.every
         )
     ]

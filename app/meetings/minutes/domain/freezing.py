@@ -19,7 +19,7 @@ from app.meetings.minutes.domain.facts import (
     format_question_suffix,
 )
 from app.meetings.minutes.domain.outcomes import break_problems, outcome_problems
-from app.meetings.minutes.domain.presence import Attendee, PresenceTable, recused
+from app.meetings.minutes.domain.presence import Attendee, PresenceTable, has_recusal
 from app.meetings.minutes.domain.terms import (
     SIGNER_WORDS,
     FixLocation,
@@ -67,13 +67,13 @@ class Unfinished:
     """An earlier meeting whose minutes are not locked, or that was never held."""
 
     day: date
-    held: bool
+    was_held: bool
 
 
 def check_earlier_meetings(earlier: Iterable[Unfinished]) -> list[Problem]:
     """Warn of earlier meetings that were not held or whose minutes are not frozen (rule NUM)."""
     return [
-        _not_frozen_warning(meeting.day) if meeting.held else _not_held_warning(meeting.day)
+        _not_frozen_warning(meeting.day) if meeting.was_held else _not_held_warning(meeting.day)
         for meeting in earlier
     ]
 
@@ -152,7 +152,7 @@ def format_signed_spans(facts: MinutesFacts, signer: SignerFacts) -> str:
     person = next(p for p in facts.attendees if p.person_id == signer.person_id)
     duty_places = [place for place in table.every if person in table.on_duty(place)]
     places = table.every if signer.role is SignerRole.ATTESTER else duty_places
-    signed_places = [place for place in places if not recused(person, place)]
+    signed_places = [place for place in places if not has_recusal(person, place)]
     return "" if len(signed_places) == len(facts.paragraphs) else facts.spans(signed_places)
 
 
@@ -240,7 +240,7 @@ def paragraph_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
 def _list_eligible_attesters(facts: MinutesFacts, place: int) -> list[Attendee]:
     """Return the attesters who neither led nor wrote the § nor were recused (rule ATT)."""
     on_duty = facts.table.on_duty(place)
-    return [p for p in facts.attesters if p not in on_duty and not recused(p, place)]
+    return [p for p in facts.attesters if p not in on_duty and not has_recusal(p, place)]
 
 
 def _check_attester_presence(facts: MinutesFacts) -> Iterator[Problem]:

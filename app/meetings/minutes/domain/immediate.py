@@ -14,7 +14,7 @@ from app.meetings.minutes.domain.freezing import (
     build_signature_row,
     paragraph_problems,
 )
-from app.meetings.minutes.domain.presence import Attendee, recused
+from app.meetings.minutes.domain.presence import Attendee, has_recusal
 from app.meetings.minutes.domain.roster import list_recused_at
 from app.meetings.minutes.domain.terms import CAPACITY_WORDS, ROSTER_KEYS, Problem, SignerRole
 
@@ -51,7 +51,7 @@ def list_paragraph_signers(facts: MinutesFacts, place: int) -> list[SignerFacts]
     An attester who was recused from the § does not sign it. A person with two roles signs once.
     """
     table = facts.table
-    attesting = [person for person in facts.attesters if not recused(person, place)]
+    attesting = [person for person in facts.attesters if not has_recusal(person, place)]
     candidates: list[tuple[Attendee | None, SignerRole]] = [
         *(
             (table.chair(place, question), SignerRole.CHAIR)

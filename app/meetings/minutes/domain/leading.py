@@ -31,7 +31,7 @@ def build_chair_prompt(facts: MinutesFacts, place: int) -> ChairPrompt | None:
         return None
     question = questions.list_pending(facts, paragraph)[0]
     yes, no = (options.word_option(facts, paragraph, question, side) for side in question.sides)
-    answers = tuple(zip(SIDES, (yes.found, no.found), strict=True))
+    answers = tuple(zip(SIDES, (yes.finding, no.finding), strict=True))
     question_text = (
         f"Jag ställer proposition på {options.word_question(facts, paragraph, question)}."
     )

@@ -92,7 +92,7 @@ class Wording:
     """The standard words for one side of a question."""
 
     means: str  # "Ja-röst innebär bifall till förslaget"
-    found: str  # "Ordföranden finner att styrelsen bifaller förslaget"
+    finding: str  # "Ordföranden finner att styrelsen bifaller förslaget"
     decided: str  # "Styrelsen har därmed beslutat att bifalla förslaget"
 
 
@@ -149,7 +149,7 @@ def word_proposition(
     question = find_question(paragraph, proposition.winner, proposition.loser)
     question_text, finding = proposition.asked, proposition.found
     if question and question != POINT_OF_ORDER and proposition.winner:
-        standard = word_option(facts, paragraph, question, proposition.winner).found
+        standard = word_option(facts, paragraph, question, proposition.winner).finding
         question_text = question_text or word_question(facts, paragraph, question)
         finding = f"{finding}, det vill säga att {standard}" if finding else standard
     return (

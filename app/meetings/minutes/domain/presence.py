@@ -354,7 +354,7 @@ def _compute_presence(person: Attendee, place: int, question: str = "") -> Prese
 
     A recused person is always away (rule K12).
     """
-    if recused(person, place, question):
+    if has_recusal(person, place, question):
         return Presence.AWAY
     presence = _presence_after_arrivals(person, place, question)
     for change in person.changes:
@@ -483,12 +483,12 @@ def left_after_serving(table: PresenceTable, person: Attendee, place: int) -> bo
     served = [earlier_place for earlier_place, _ in table.places_served(person)]
     return any(
         table.presence_of(person, earlier_place) is Presence.AWAY
-        and not recused(person, earlier_place)
+        and not has_recusal(person, earlier_place)
         for earlier_place in range(min(served, default=place), place)
     )
 
 
-def recused(person: Attendee, place: int, question: str = "") -> bool:
+def has_recusal(person: Attendee, place: int, question: str = "") -> bool:
     """Return whether a person is recused at a §, or in one question of it (rule K12)."""
     return any(c.takes_out and c.covers(place, question) for c in person.changes)
 
@@ -501,6 +501,6 @@ def is_recused_in_any_part(person: Attendee, place: int) -> bool:
 def was_ruled_not_recused(person: Attendee, place: int) -> bool:
     """Return whether the body has ruled that a person is not recused at a § (rule K12)."""
     return any(
-        c.ruling is Ruling.NOT_RECUSED and c.covers(place) and not recused(person, place)
+        c.ruling is Ruling.NOT_RECUSED and c.covers(place) and not has_recusal(person, place)
         for c in person.changes
     )

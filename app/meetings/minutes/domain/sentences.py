@@ -153,7 +153,7 @@ def _describe_substitutions(facts: MinutesFacts, place: int) -> Iterator[str]:
             other_place
             for other_place in facts.table.every
             if service in facts.table.serving(other_place)
-            and not (service.replaces and presence.recused(service.replaces, other_place))
+            and not (service.replaces and presence.has_recusal(service.replaces, other_place))
         ]
         if places and places[0] == place:
             is_whole_meeting = len(places) == facts.table.places
@@ -161,7 +161,9 @@ def _describe_substitutions(facts: MinutesFacts, place: int) -> Iterator[str]:
     for question in facts.table.questions_at(place)[1:]:
         for service in facts.table.serving(place, question):
             serves_whole_paragraph = service in facts.table.serving(place)
-            for_recused = service.replaces and presence.recused(service.replaces, place, question)
+            for_recused = service.replaces and presence.has_recusal(
+                service.replaces, place, question
+            )
             if service.person.substitute and not serves_whole_paragraph and not for_recused:
                 yield _describe_service(service, format_question_suffix(question))
 

@@ -69,7 +69,7 @@ def find_ruling_fields(facts: MinutesFacts, paragraph: ParagraphFacts) -> Ruling
     return RulingFields(
         matter,
         facts.held_on,
-        shown=decision.ruling,
+        initial=decision.ruling,
         proposed=paragraph.proposed_ruling,
         base=paragraph.draft.ruling
         or matter.find_worded_ruling(paragraph.clauses)

@@ -233,7 +233,7 @@ class PropositionForm(ActForm):
             token: _POINT_OF_ORDER
             if question == options.POINT_OF_ORDER
             else f"Proposition på {options.word_question(facts, paragraph, question)}: "
-            f"{options.word_option(facts, paragraph, question, side).found}."
+            f"{options.word_option(facts, paragraph, question, side).finding}."
             for token, (question, side) in form.pairs.items()
         }
         return form

@@ -60,14 +60,14 @@ def _unless_unchosen(form: Any, field: Any) -> None:
 class RulingFields:
     """Builds the fields for a matter, and reads them back.
 
-    ``shown`` is the ruling that fills them. Terms that it lacks come from the ``base`` ruling that
+    ``initial`` is the ruling that fills them. Missing terms come from the ``base`` ruling that
     it replaces, or from the ``proposed`` one. ``no_ruling`` is the label of the choice to rule on
     nothing, if that is offered.
     """
 
     matter: RuledMatter
     held_on: date
-    shown: MatterRuling | None
+    initial: MatterRuling | None
     proposed: MatterRuling | None = None
     base: MatterRuling | None = None
     verdicts: Collection[Verdict] = tuple(Verdict)
@@ -108,10 +108,12 @@ class RulingFields:
 
     @property
     def data(self) -> dict[str, Any]:
-        rulings = filter(None, (self.proposed, self.base, self.shown))
+        rulings = filter(None, (self.proposed, self.base, self.initial))
         stored = {name: value for ruling in rulings for name, value in ruling.terms.items()}
         unchosen = NO_RULING if self.no_ruling else None
-        data: dict[str, Any] = {VERDICT_FIELD: str(self.shown.verdict) if self.shown else unchosen}
+        data: dict[str, Any] = {
+            VERDICT_FIELD: str(self.initial.verdict) if self.initial else unchosen
+        }
         for term in self.terms:
             value = stored.get(term.name, term.default)
             is_date = term.type is TermType.DATE and value

@@ -285,7 +285,7 @@ def list_unfinished_before(
         )
         .order_by(Meeting.held_on, Meeting.starts_at)
     )
-    return [Unfinished(day, held=state not in AGENDA_OPEN) for day, state in rows]
+    return [Unfinished(day, was_held=state not in AGENDA_OPEN) for day, state in rows]
 
 
 def list_unlisted_numbers(

@@ -81,12 +81,12 @@ def ruling_arguments(form: ParagraphForm, *, by_hand: bool) -> dict[str, Any]:
         return {"ruling": fields.proposed}
     ruling = fields.read(form)
     if ruling is None:
-        return {"remove_ruling": fields.shown is not None}
-    is_unchanged = ruling.has_same_effect(fields.shown)
+        return {"remove_ruling": fields.initial is not None}
+    is_unchanged = ruling.has_same_effect(fields.initial)
     is_postponed_elsewhere = is_unchanged and ruling.verdict.postpones
     if by_hand and not is_postponed_elsewhere:
         fields.check(form, ruling, require_actor())
-    is_shown_version = fields.shown is None or fields.shown.version == ruling.version
+    is_shown_version = fields.initial is None or fields.initial.version == ruling.version
     return {} if is_unchanged or not (by_hand or is_shown_version) else {"ruling": ruling}
 
 

@@ -74,14 +74,14 @@ class Here:
 
     meeting: Meeting
     facts: MinutesFacts
-    one: ParagraphFacts
+    paragraph: ParagraphFacts
 
     def get_stored_act(self, part: ActKind, row_id: int) -> Any:
         """Return the act being edited, or None for a new one; 404 on GET if it is gone.
 
         An act that somebody removed during the edit is created again when it is posted.
         """
-        act = self.one.deliberation.find(part, row_id)
+        act = self.paragraph.deliberation.find(part, row_id)
         if row_id and act is None and request.method == "GET":
             raise NotFound
         return act
@@ -90,7 +90,7 @@ class Here:
         self, form: forms.ActForm, save: Callable[..., Any], **act_kwargs: ActFacts
     ) -> Any:
         """Save an act through a service; None if refused, with the errors on the form."""
-        common_kwargs = {"meeting": self.meeting, "paragraph_id": self.one.id}
+        common_kwargs = {"meeting": self.meeting, "paragraph_id": self.paragraph.id}
         return form.run_for_result(
             save,
             actor=require_actor(),
@@ -125,19 +125,19 @@ def render_act_page(
         form,
         context.meeting,
         context.facts,
-        context.one,
+        context.paragraph,
         kept=routes.get_origin_args(),
         part=PATHS[part],
         row_id=act.id if act else 0,
         word=ACT_WORDS[part],
-        reads=describe_act(context.facts, context.one.place, act) if act else "",
+        reads=describe_act(context.facts, context.paragraph.place, act) if act else "",
         **extra_context,
     )
 
 
 def redirect_after_act(context: Here, part: ActKind, message: str) -> ViewResponse:
     """Redirect to the §, or to a new form for one more act of the same kind."""
-    day, place = context.meeting.day, context.one.place
+    day, place = context.meeting.day, context.paragraph.place
     if request.form.get("do") == "more":
         return flash_and_redirect(
             message, _act_endpoint(part), day=day, place=place, **routes.get_origin_args()
@@ -155,7 +155,7 @@ def _handle_act_form(
 ) -> ViewResponse:
     """Show the form for an act at a §, and save it when it is submitted."""
     stored = context.get_stored_act(part, row_id)
-    form = form_class.of(context.facts, context.one, stored)
+    form = form_class.of(context.facts, context.paragraph, stored)
     if form.validate_on_submit():
         try:
             act = form.to_fact(row_id)
@@ -228,23 +228,23 @@ def statement(day: date, place: int, row_id: int) -> ViewResponse:
 def not_taking_part(day: date, place: int) -> ViewResponse:
     """Mark who takes no part in the decision."""
     context = load_paragraph_context(day, place)
-    form = forms.NotTakingPartForm.of(context.facts, context.one)
+    form = forms.NotTakingPartForm.of(context.facts, context.paragraph)
     if form.validate_on_submit() and form.run_service(
         deliberating.set_not_taking_part,
         actor=require_actor(),
         meeting=context.meeting,
-        paragraph_id=context.one.id,
+        paragraph_id=context.paragraph.id,
         attendance_ids=form.people.data or (),
     ):
         return routes.redirect_to_paragraph(
-            "Markeringen är sparad.", day, context.one.place, routes.ACTS_ANCHOR
+            "Markeringen är sparad.", day, context.paragraph.place, routes.ACTS_ANCHOR
         )
     return render_in_paragraph(
         "meetings/minutes/act_not_taking_part.html",
         form,
         context.meeting,
         context.facts,
-        context.one,
+        context.paragraph,
     )
 
 
@@ -256,14 +256,14 @@ def remove_act(day: date, place: int, path: str, row_id: int) -> ViewResponse:
     routes.run_in_transaction(
         deliberating.remove_from_paragraph,
         context.meeting,
-        paragraph_id=context.one.id,
+        paragraph_id=context.paragraph.id,
         part=_PARTS[path],
         row_id=row_id,
     )
     return routes.redirect_to_paragraph(
         f"Borttaget ur paragrafen: {ACT_WORDS[_PARTS[path]].lower()}.",
         day,
-        context.one.place,
+        context.paragraph.place,
         routes.ACTS_ANCHOR,
     )
 
@@ -276,12 +276,14 @@ def move_act(day: date, place: int, path: str, row_id: int) -> ViewResponse:
     routes.run_in_transaction(
         deliberating.move_in_paragraph,
         context.meeting,
-        paragraph_id=context.one.id,
+        paragraph_id=context.paragraph.id,
         part=_PARTS[path],
         row_id=row_id,
         step=-1 if request.form.get("do") == "up" else 1,
     )
-    return routes.see_other(routes.build_editor_url(day, context.one.place, routes.ACTS_ANCHOR))
+    return routes.see_other(
+        routes.build_editor_url(day, context.paragraph.place, routes.ACTS_ANCHOR)
+    )
 
 
 def build_deliberation_section(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
@@ -345,7 +347,7 @@ def ballot(day: date, place: int, row_id: int) -> ViewResponse:
     context = load_paragraph_context(day, place)
     stored = context.get_stored_act(ActKind.BALLOT, row_id)
     displayed_ballot = _build_displayed_ballot(context, stored)
-    form = forms.BallotForm.of(context.facts, context.one, displayed_ballot, stored)
+    form = forms.BallotForm.of(context.facts, context.paragraph, displayed_ballot, stored)
     action = request.form.get("do", "")
     if action in {"all_yes", "add"}:
         form.set_all_yes() if action == "all_yes" else form.add_candidates()
@@ -370,7 +372,7 @@ def _build_displayed_ballot(context: Here, stored: BallotFacts | None) -> Ballot
     requested_question = request.args.get("fraga", stored.question if stored else "")
     question = (
         requested_question
-        if requested_question in context.facts.table.questions_at(context.one.place)
+        if requested_question in context.facts.table.questions_at(context.paragraph.place)
         else ""
     )
     if stored is None:
@@ -385,28 +387,34 @@ def _build_displayed_ballot(context: Here, stored: BallotFacts | None) -> Ballot
 
 def _likely_question(context: Here) -> options.Question:
     """Return the question to preselect: the URL's, the one just put, or the next."""
-    linked = [q for q in options.list_questions(context.one) if q.token == request.args.get("om")]
-    last_proposition = [
-        act for act in context.one.deliberation.in_turn[-1:] if isinstance(act, PropositionFacts)
+    linked = [
+        q for q in options.list_questions(context.paragraph) if q.token == request.args.get("om")
     ]
-    just_put = filter(None, (questions.question_of(context.one, act) for act in last_proposition))
+    last_proposition = [
+        act
+        for act in context.paragraph.deliberation.in_turn[-1:]
+        if isinstance(act, PropositionFacts)
+    ]
+    just_put = filter(
+        None, (questions.question_of(context.paragraph, act) for act in last_proposition)
+    )
     return next(
-        iter([*linked, *just_put, *questions.list_pending(context.facts, context.one)]),
+        iter([*linked, *just_put, *questions.list_pending(context.facts, context.paragraph)]),
         options.MAIN_QUESTION,
     )
 
 
 def _redirect_after_ballot(context: Here, row_id: int) -> ViewResponse:
     """Redirect to the §, or back to the ballot while a tie awaits the chair or the lot."""
-    reloaded = load_paragraph_context(context.meeting.day, context.one.place)
+    reloaded = load_paragraph_context(context.meeting.day, context.paragraph.place)
     saved_ballot = reloaded.get_stored_act(ActKind.BALLOT, row_id)
-    if not compute_result(reloaded.facts, reloaded.one.place, saved_ballot).undecided:
+    if not compute_result(reloaded.facts, reloaded.paragraph.place, saved_ballot).undecided:
         return redirect_after_act(context, ActKind.BALLOT, "Omröstningen är sparad.")
     flash(
         f"Omröstningen är sparad. Röstetalet är lika. {describe_tie_action(saved_ballot)}",
         "warning",
     )
-    day, place = context.meeting.day, context.one.place
+    day, place = context.meeting.day, context.paragraph.place
     url_values: dict[str, Any] = {
         "day": day,
         "place": place,
@@ -419,14 +427,14 @@ def _redirect_after_ballot(context: Here, row_id: int) -> ViewResponse:
 def _render_ballot_page(
     context: Here, stored: BallotFacts | None, form: forms.BallotForm, current_ballot: BallotFacts
 ) -> ViewResponse:
-    voters = list_voters(context.facts, context.one.place, current_ballot.question)
-    outcome = compute_result(context.facts, context.one.place, current_ballot)
+    voters = list_voters(context.facts, context.paragraph.place, current_ballot.question)
+    outcome = compute_result(context.facts, context.paragraph.place, current_ballot)
     form.lot_fell_on.choices = {"": "Inte lottat än"} | {name: name for name in outcome.tied}
     serving = [
         service.person
-        for service in context.facts.table.serving(context.one.place, current_ballot.question)
+        for service in context.facts.table.serving(context.paragraph.place, current_ballot.question)
     ]
-    chair = context.facts.table.chair(context.one.place, current_ballot.question)
+    chair = context.facts.table.chair(context.paragraph.place, current_ballot.question)
     if outcome.undecided and chair and not form.is_submitted():
         form.suggest_casting(dict(current_ballot.votes).get(chair.id))
     return render_act_page(
@@ -450,7 +458,7 @@ def _render_ballot_page(
         about=_format_question_label(current_ballot.question),
         questions=[
             (_format_question_label(other), _build_ballot_url(context, stored, form.way, other))
-            for other in context.facts.table.questions_at(context.one.place)
+            for other in context.facts.table.questions_at(context.paragraph.place)
             if other != current_ballot.question
         ],
     )
@@ -460,12 +468,14 @@ def _build_ballot_url(context: Here, stored: BallotFacts | None, method: str, qu
     """Return the URL of the ballot form for another method or question of the §."""
     url_values: dict[str, Any] = {
         "day": context.meeting.day,
-        "place": context.one.place,
+        "place": context.paragraph.place,
         **routes.get_origin_args(),
     }
     url_values |= {"row_id": stored.id} if stored else {"om": request.args.get("om")}
     url_values |= (
-        {"fraga": question} if len(context.facts.table.questions_at(context.one.place)) > 1 else {}
+        {"fraga": question}
+        if len(context.facts.table.questions_at(context.paragraph.place)) > 1
+        else {}
     )
     return url_for("minutes.ballot", slag=method, **url_values)
 

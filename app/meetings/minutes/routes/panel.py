@@ -53,7 +53,7 @@ def build_minutes_panel(session: Session, meeting: Meeting, actor: Actor) -> Pan
             return Panel()
         href = url_for("signing.attestation", day=meeting.day)
         return Panel(
-            own=(
+            remaining_tasks=(
                 PanelLink(
                     f"{_SIGN_LABEL} protokollet", href, _describe_signing_progress(rows, actor)
                 ),

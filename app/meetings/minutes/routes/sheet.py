@@ -16,7 +16,7 @@ from app.meetings.minutes import documents, routes
 from app.meetings.minutes.domain import sentences, shortcuts
 from app.meetings.minutes.domain.acts import list_acts
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.presence import Attendee, recused, was_ruled_not_recused
+from app.meetings.minutes.domain.presence import Attendee, has_recusal, was_ruled_not_recused
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Severity
 from app.meetings.minutes.domain.wall import ProgressMark, compute_progress_mark
 from app.meetings.minutes.forms import NewParagraphForm
@@ -185,7 +185,7 @@ def _list_presence_notes(facts: MinutesFacts, person: Attendee, place: int) -> l
         chair_label: person == table.chair(place),
         "sekreterare": person == table.secretary(place),
         "justerare": person.attests,
-        "jäv": recused(person, place),
+        "jäv": has_recusal(person, place),
         "prövat, ej jäv": was_ruled_not_recused(person, place),
         "tjänstgör inte": is_idle,
     }

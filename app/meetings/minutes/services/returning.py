@@ -34,7 +34,7 @@ def queue_postponed(session: Session, facts: MinutesFacts, paragraph: ParagraphF
             case_id=paragraph.case_id,
             presenter=paragraph.presenter,
             not_before=part.ending.until,
-            told=f"{paragraph.label}, {format_day(facts.held_on)}",
+            source_label=f"{paragraph.label}, {format_day(facts.held_on)}",
             earlier_item_id=paragraph.agenda_item_id,
             source=name_source(paragraph, number),
         )

@@ -58,11 +58,11 @@ class Link:
 
 @dataclass(frozen=True, slots=True)
 class PdfMetadata:
-    """The file's metadata; ``made`` is a PDF date, ``key`` 32 hexadecimal digits."""
+    """The file's metadata; ``created`` is a PDF date, ``key`` 32 hexadecimal digits."""
 
     title: str
     author: str
-    made: str
+    created: str
     key: str
 
 
@@ -349,7 +349,7 @@ def _encode_text(value: str) -> bytes:
 
 
 def _serialize_info(about: PdfMetadata) -> bytes:
-    pdf_date = about.made.encode()
+    pdf_date = about.created.encode()
     return b"<< /Title %s /Author %s /Producer (Klubba) /CreationDate (%s) /ModDate (%s) >>" % (
         _encode_text(about.title),
         _encode_text(about.author),

@@ -48,7 +48,7 @@ def send_draft(session: Session, *, actor: Actor, meeting: Meeting) -> list[str]
     """
     facts = _lock_draft(session, meeting)
     chairs = [
-        accounts.person(session, chair.person_id)
+        accounts.get_person(session, chair.person_id)
         for chair in list_chairs(facts)
         if chair.person_id != actor.person_id
     ]
@@ -103,7 +103,7 @@ def comment_on_draft(
     _record_audit(session, actor, comment, "commented", f"kommenterade {label} i utkastet")
     if request is not None and request.commented_at is None:
         request.commented_at = clock.now()
-        sender = accounts.person(session, request.sent_by_id)
+        sender = accounts.get_person(session, request.sent_by_id)
         notifications.queue_draft_commented(session, actor, meeting, sender)
     return comment
 
@@ -124,7 +124,7 @@ def finish_reading(session: Session, *, actor: Actor, meeting: Meeting) -> None:
         for comments in queries.open_comments_by_paragraph(session, meeting.id).values()
         for comment in comments
     )
-    sender = accounts.person(session, request.sent_by_id)
+    sender = accounts.get_person(session, request.sent_by_id)
     notifications.queue_draft_read(session, actor, meeting, sender, count)
     _record_audit(session, actor, meeting, "draft_read", "läste klart utkastet till protokoll")
 

@@ -214,7 +214,7 @@ def build_prose_fields(
     def iter_fields() -> Iterator[ProseField]:
         yield ProseField("ar", "Året", str(year))
         for name, (cell, explanation) in _COUNT_FIELDS.items():
-            count = participants.shown[cell] if participants else None
+            count = participants.published[cell] if participants else None
             yield ProseField(
                 name, explanation, None if count is None else display.format_count(count)
             )

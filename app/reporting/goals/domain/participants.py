@@ -55,10 +55,10 @@ _INITIATIVE_COLUMNS = {
 
 @dataclass(frozen=True, slots=True)
 class Participants:
-    """A year by gender: ``exact`` for judging, ``shown`` (None is hidden) for print."""
+    """A year by gender: ``exact`` for judging, ``published`` (None is hidden) for print."""
 
     exact: Mapping[_Key, int]
-    shown: Mapping[_Key, int | None]
+    published: Mapping[_Key, int | None]
     results: ParticipantResults
 
     def readings(self) -> dict[str, goals.Reading]:
@@ -69,18 +69,18 @@ class Participants:
         for key in _END_REASONS_BY_MEASURE:
             row = rows.get(key, key)
             part = self.exact[row, Gender.ALL]
-            hidden = self.shown[row, Gender.ALL] is None
+            hidden = self.published[row, Gender.ALL] is None
             goal_result = GoalResult(format_share(part, ended, "avslutade"), part, ended)
             # "Färre än 5 av 12" would print a whole that is hidden.
             readings_by_key[key] = (
                 goals.TOO_FEW
-                if self.shown["ended", Gender.ALL] is None
+                if self.published["ended", Gender.ALL] is None
                 else goals.build_persons_reading(goal_result, self.results.least, hidden=hidden)
             )
         return readings_by_key
 
     def _build_count_reading(self, row: str) -> goals.Reading:
-        exact_count, printable = self.exact[row, Gender.ALL], self.shown[row, Gender.ALL]
+        exact_count, printable = self.exact[row, Gender.ALL], self.published[row, Gender.ALL]
         return goals.Reading(
             format_count(printable).capitalize(), exact_count, hidden=printable is None
         )
@@ -88,7 +88,7 @@ class Participants:
     def pair(self, row: str) -> Pair:
         """Return the women and men of a row."""
         keys = (row, Gender.WOMEN), (row, Gender.MEN)
-        hidden = any(self.shown[key] is None for key in keys)
+        hidden = any(self.published[key] is None for key in keys)
         return Pair(self.exact[keys[0]], self.exact[keys[1]], hidden=hidden)
 
     def tables(self, names: Mapping[int, str]) -> tuple[Table, Table]:
@@ -99,9 +99,13 @@ class Participants:
             if gender is not Gender.NOT_STATED or self.exact["participants", gender]
         }
         # Even an empty row for a reason would reveal why a small group ended.
-        shows_reasons = any(self.shown[reason, Gender.ALL] for reason in Common)
+        shows_reasons = any(self.published[reason, Gender.ALL] for reason in Common)
         total_rows = [
-            Row(key, label, tuple(build_count_cell(self.shown[key, gender]) for gender in genders))
+            Row(
+                key,
+                label,
+                tuple(build_count_cell(self.published[key, gender]) for gender in genders),
+            )
             for key, label in _ROWS.items()
             if key not in domain.COMMON_WORDS or (shows_reasons and self.exact[key, Gender.ALL])
         ]

@@ -46,7 +46,7 @@ def get_row_or_404(rows: Iterable[R], row_id: int) -> R:
     return db.or_404(next((row for row in rows if row.id == row_id), None))
 
 
-def frame(year: int, plan: GoalYear | None) -> dict[str, Any]:
+def build_year_context(year: int, plan: GoalYear | None) -> dict[str, Any]:
     """Build the template context shared by the year's tabs."""
     view_args = request.view_args or {}
     tabs = year_tabs(
@@ -132,8 +132,10 @@ def year(year: int) -> ViewResponse:
         form = forms.StartForm(start=next(iter(starts)))
         form.start.choices = {key: name for key, (name, _) in starts.items()}
         helps = {key: f"{text}." for key, (_, text) in starts.items()}
-        return form.render("reporting/goals/begin.html", helps=helps, **frame(year, None))
-    areas, context = queries.load_areas(session, year), frame(year, plan)
+        return form.render(
+            "reporting/goals/begin.html", helps=helps, **build_year_context(year, None)
+        )
+    areas, context = queries.load_areas(session, year), build_year_context(year, plan)
     return render_template(
         "reporting/goals/year.html",
         areas=areas,

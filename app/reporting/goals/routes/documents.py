@@ -44,7 +44,7 @@ def page(year: int, name: str) -> ViewResponse:
     """Show a year's styrkort or socialt bokslut."""
     session, document = db.session(), GoalDocument(name)
     plan, remarks = queries.find_goal_year(session, year), []
-    context = routes.frame(year, plan)
+    context = routes.build_year_context(year, plan)
     if plan and context["may_edit"] and document is GoalDocument.ACCOUNTS:
         sources = queries.Sources(session, plan)
         remarks = routes.build_remark_rows(sources, queries.compute_areas(sources))

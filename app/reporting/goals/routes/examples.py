@@ -39,7 +39,7 @@ def index(year: int) -> ViewResponse:
             if good_example.state is ExampleState.PASSED
         ],
         words=examples.STATE_TAGS,
-        **routes.frame(year, queries.find_goal_year(db.session(), year)),
+        **routes.build_year_context(year, queries.find_goal_year(db.session(), year)),
     )
 
 

@@ -34,7 +34,7 @@ def index(year: int) -> ViewResponse:
         "reporting/goals/index.html",
         measures=gender.build_gender_table(measures),
         index=gender.compute_index(measures),
-        **routes.frame(year, plan),
+        **routes.build_year_context(year, plan),
     )
 
 
@@ -81,7 +81,7 @@ def scb(year: int) -> ViewResponse:
         months=equivalents.build_monthly_tables(scb_figures, year, ages),
         known=equivalents.list_years(queries.merge_figures(saved)),
         files=[*saved, *queries.list_unsaved_files(session)],
-        **routes.frame(year, queries.find_goal_year(session, year)),
+        **routes.build_year_context(year, queries.find_goal_year(session, year)),
     )
 
 

@@ -45,7 +45,7 @@ class Share:
 
 
 @dataclass(frozen=True, slots=True)
-class Ask:
+class Question:
     """A question to one group; two are equal when they are worded and counted alike."""
 
     key: str = field(compare=False)
@@ -61,7 +61,7 @@ class Ask:
 class KeyFigure:
     """A year's result for one question. Groups without answers are omitted; None is hidden."""
 
-    ask: Ask
+    ask: Question
     genders: Mapping[Gender, Share | None] = field(default_factory=dict)  # ALL, WOMEN, MEN
     initiatives: Mapping[str, Share | None] = field(default_factory=dict)  # by name
     national: Mapping[Gender, int] = field(default_factory=dict)  # per cent

@@ -7,7 +7,7 @@ from enum import StrEnum
 
 from app.funding.figures.domain import Gender, display
 from app.kernel.core.money import NBSP
-from app.reporting.indicators.domain import Ask, Share
+from app.reporting.indicators.domain import Question, Share
 from app.reporting.surveys.domain import AskedQuestion, catalogue
 
 GROUP_LABELS = {group.key: group.name for group in catalogue.GROUPS}
@@ -25,9 +25,9 @@ class Source(StrEnum):
     NATIONAL = "national"
 
 
-def to_result_question(question: AskedQuestion, group_label: str) -> Ask:
+def to_result_question(question: AskedQuestion, group_label: str) -> Question:
     """Convert a survey's question to the form that results use."""
-    return Ask(
+    return Question(
         question.key,
         question.group,
         group_label,
@@ -38,7 +38,7 @@ def to_result_question(question: AskedQuestion, group_label: str) -> Ask:
     )
 
 
-REGISTER = Ask(
+REGISTER = Question(
     str(catalogue.REGISTER_STUDY),
     "register",
     "Registerstudie",

@@ -10,7 +10,7 @@ from app.funding.figures.domain import Gender
 from app.kernel.text import cleaning, table_reader, unread
 from app.kernel.text.parsing import ParseError
 from app.kernel.text.swedish import join_words
-from app.reporting.indicators.domain import Ask, columns, values
+from app.reporting.indicators.domain import Question, columns, values
 from app.reporting.indicators.domain.columns import ANSWER_WORDS, YEAR, Column
 from app.reporting.indicators.domain.entries import (
     LABELS,
@@ -59,7 +59,7 @@ def parse_pasted_results(text: str, source: Source, year: int) -> ParsedPaste:
     reader = _Reader(source, year, values.are_fractions(cell for row in rows for cell in row))
     reader.whose_at = _find_riket_column(rows)
     for row_number, row in _unpivot_rows(rows):
-        reader.read(row_number, row)
+        reader.read_line(row_number, row)
     parsed = reader.finish()
     if not parsed.entries and _SPACED.search(text):
         raise ParseError(
@@ -164,7 +164,7 @@ class _About:
             other.indicator or self.indicator,
         )
 
-    def key(self) -> str:
+    def resolve_key(self) -> str:
         """Return the key of the single figure that the row matches; raises ParseError."""
         if self.question in LABELS:
             return self.question
@@ -209,7 +209,7 @@ class _Reader:
     source: Source
     year: int
     fractions: bool
-    found: ParsedPaste = field(default_factory=ParsedPaste)
+    parsed: ParsedPaste = field(default_factory=ParsedPaste)
     columns: Sequence[Column] = ()
     about: _About = field(default_factory=_About)
     whose_at: int | None = None  # the column that says whose each row is
@@ -223,7 +223,7 @@ class _Reader:
     headings: Sequence[str] = ()
     spare: dict[tuple[int, str], list[str]] = field(default_factory=dict)  # by place and heading
 
-    def read(self, row_number: int, row: Sequence[str]) -> None:
+    def read_line(self, row_number: int, row: Sequence[str]) -> None:
         """Parse one row as headings, a title or figures."""
         has_figures = any(map(_is_result, row))
         if not any(row):
@@ -245,7 +245,7 @@ class _Reader:
         elif self.columns:
             self._read_row(row_number, row)
         elif has_figures:
-            self.found.unread.append(unread.describe_row(row_number, row))
+            self.parsed.unread.append(unread.describe_row(row_number, row))
         elif (years := YEAR.findall(" ".join(row))) and str(self.year) not in years:
             self._add_remark(f"Rubriken nämner {years[0]}, men talen sparas på {self.year}.")
         first, *others = filter(None, row)
@@ -274,16 +274,16 @@ class _Reader:
                 entry = row_figures.entry(self.source)
                 if entry is None:
                     raise ParseError("Resultatet saknas.")
-                self.found.entries[key] = entry
-                self.found.remarks += [f"{location}: {remark}" for remark in row_figures.remarks]
+                self.parsed.entries[key] = entry
+                self.parsed.remarks += [f"{location}: {remark}" for remark in row_figures.remarks]
                 if row_figures.dropped:
                     self._add_remark(
                         "Andelar för kvinnor och män tas bara med där antalet svar står."
                     )
-        self.found.unread += [
+        self.parsed.unread += [
             unread.describe_column(heading, cells) for (_, heading), cells in self.spare.items()
         ]
-        return self.found
+        return self.parsed
 
     @contextmanager
     def _rejecting_on_error(self, location: str) -> Iterator[None]:
@@ -291,10 +291,10 @@ class _Reader:
         try:
             yield
         except ParseError as error:
-            self.found.left.append(f"{location}: {error}")
+            self.parsed.left.append(f"{location}: {error}")
 
     def _add_remark(self, remark: str) -> None:
-        self.found.remarks += [] if remark in self.found.remarks else [remark]
+        self.parsed.remarks += [] if remark in self.parsed.remarks else [remark]
 
     def _read_row(self, row_number: int, row: Sequence[str]) -> None:
         columns_by_index = {known_column.at: known_column for known_column in self.columns}
@@ -341,7 +341,7 @@ class _Reader:
         location = f"Rad {row_number} ({row_label or 'utan namn'})"
         if self.whose and bool(_RIKET.fullmatch(self.whose)) != (self.source is Source.NATIONAL):
             self._add_remark(f"Rader som gäller ”{self.whose[:40]}” tas inte med.")
-            self.found.unread.append(unread.describe_row(row_number, [self.whose, *row]))
+            self.parsed.unread.append(unread.describe_row(row_number, [self.whose, *row]))
             return
         if figure_cells:
             with self._rejecting_on_error(location):
@@ -380,9 +380,9 @@ class _Reader:
         gender = columns.detect_gender(" ".join(short_labels))
         if not is_identified and gender is Gender.ALL:
             if not self._check_total(labels, figure_cells):
-                self.found.unread.append(f"{location}: {unread.quote_all(figure_cells.values())}.")
+                self.parsed.unread.append(f"{location}: {unread.quote_all(figure_cells.values())}.")
             return
-        row_figures = self._collect_figures(self.about.key(), figure_cells)
+        row_figures = self._collect_figures(self.about.resolve_key(), figure_cells)
         ask, wording = NATIONAL_QUESTIONS.get(row_figures.key), self.about.question
         if not (ask or wording) and self.of_questions:
             raise ParseError("Indikatorn eller frågan saknas.")
@@ -474,10 +474,10 @@ class _Reader:
         return RowFigures(key, answers, {Gender.ALL: whole_cells.get(Gender.ALL, "")})
 
 
-def _require_unambiguous_number(ask: Ask) -> None:
+def _require_unambiguous_number(ask: Question) -> None:
     """Reject a number that means one question as an indicator and another on the form."""
     on_form = [question for question in NATIONAL_QUESTIONS.values() if question.group == ask.group]
-    if dict[int | None, Ask](enumerate(on_form, 1)).get(ask.indicator, ask) is not ask:
+    if dict[int | None, Question](enumerate(on_form, 1)).get(ask.indicator, ask) is not ask:
         raise ParseError(
             f"Fråga {ask.indicator} på blanketten är inte indikator {ask.indicator}. Skriv frågans "
             "ord, eller kalla kolumnen Indikator."

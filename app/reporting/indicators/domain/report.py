@@ -12,7 +12,7 @@ from app.kernel.core.money import NBSP
 from app.kernel.text.notation import Block, shift_formats
 from app.kernel.text.rich_text import RichText, has_own_blocks
 from app.kernel.text.swedish import join_words, pluralize
-from app.reporting.indicators.domain import Ask, KeyFigure, Share, entries
+from app.reporting.indicators.domain import KeyFigure, Question, Share, entries
 from app.reporting.indicators.domain.hiding import Margin, Origin
 from app.reporting.indicators.domain.results import Results, Trend, Turnout, compute_trend
 from app.reporting.surveys.domain.catalogue import INDICATORS, SOURCE
@@ -36,7 +36,7 @@ _SOURCE_TEXT = (
 _PER_CENT = re.compile(r"(?<![\d,.])(\d{1,3})\s*(?:%|procent\b)")
 
 
-def chapter_key(ask: Ask) -> str:
+def chapter_key(ask: Question) -> str:
     """Return the chapter that a question stands in."""
     return str(ask.indicator or OWN)
 
@@ -68,7 +68,7 @@ def _build_combined_cell(shares: Mapping[Margin, Share | None], margin: Margin) 
     return share if share.value is None else replace(share, text=f"{share.text}\n{answers.text}")
 
 
-def _format_numbered_question(ask: Ask) -> str:
+def _format_numbered_question(ask: Question) -> str:
     return ". ".join(filter(None, [str(ask.indicator or ""), ask.text]))
 
 
@@ -434,7 +434,7 @@ def build_workbook_tables(chapters: Iterable[Chapter]) -> list[Table]:
     return [*(table for table in tables if table not in question_tables), *combined]
 
 
-def _format_caption(ask: Ask) -> str:
+def _format_caption(ask: Question) -> str:
     return f"{ask.group_word}: {ask.text}"
 
 
@@ -467,7 +467,7 @@ def _build_turnout_cells(
 
     answers_cell, asked_count, is_total = (
         count_answers(turnout, margin),
-        turnout.asked.get(margin),
+        turnout.invited.get(margin),
         margin is Gender.ALL,
     )
     # With more answers than people asked, a link was passed on: there is no rate.

@@ -9,7 +9,7 @@ from functools import cached_property
 
 from app.funding.figures.domain import Gender
 from app.funding.figures.domain.display import is_small, is_unanimous, reveals_persons
-from app.reporting.indicators.domain import Ask, KeyFigure, Share, entries
+from app.reporting.indicators.domain import KeyFigure, Question, Share, entries
 from app.reporting.indicators.domain.entries import (
     GROUP_LABELS,
     NATIONAL_QUESTIONS,
@@ -67,7 +67,7 @@ class Turnout:
 
     word: str
     answers: int
-    asked: Mapping[Margin, int]  # in all and by initiative, where it is known
+    invited: Mapping[Margin, int]  # in all and by initiative, where it is known
     parts: Mapping[Margin, int | None]
     national: int | None  # riket's response rate
 
@@ -78,7 +78,7 @@ class Results:
 
     year: int
     least: int
-    figures: Mapping[Ask, KeyFigure]
+    figures: Mapping[Question, KeyFigure]
     turnouts: Mapping[str, Turnout]
 
     @property
@@ -92,20 +92,20 @@ class Results:
         return not (self.turnouts or self.answered)
 
 
-class _Figures(Mapping[Ask, KeyFigure]):
+class _Figures(Mapping[Question, KeyFigure]):
     """Key figures that are worked out when they are first read; many pages read few or none."""
 
-    def __init__(self, asks: Iterable[Ask], compute: Callable[[Ask], KeyFigure]) -> None:
+    def __init__(self, asks: Iterable[Question], compute: Callable[[Question], KeyFigure]) -> None:
         self._asks = {ask: ask for ask in asks}  # another year's equal one may have another key
-        self._figures: dict[Ask, KeyFigure] = {}
+        self._figures: dict[Question, KeyFigure] = {}
         self._compute = compute
 
-    def __getitem__(self, ask: Ask) -> KeyFigure:
+    def __getitem__(self, ask: Question) -> KeyFigure:
         if ask not in self._figures:
             self._figures[ask] = self._compute(self._asks[ask])
         return self._figures[ask]
 
-    def __iter__(self) -> Iterator[Ask]:
+    def __iter__(self) -> Iterator[Question]:
         return iter(self._asks)
 
     def __len__(self) -> int:
@@ -116,7 +116,7 @@ _Cell = tuple[Origin, Gender]
 
 
 @dataclass
-class _Given:
+class _SourceCounts:
     """The counts for one question from one survey, or from hand-entered figures."""
 
     cells: defaultdict[_Cell, Share] = field(default_factory=lambda: defaultdict(Share))
@@ -145,11 +145,11 @@ class _Given:
         self.add(cell, link, question, gender)
         self.links.append((cell, link, question, gender))
 
-    def without_few_on_the_web(self, least: int) -> "_Given":
+    def without_few_on_the_web(self, least: int) -> "_SourceCounts":
         """Return only the bundles, where they would otherwise lift a small group into view."""
         if not is_small(self.at_closing.total(), least):
             return self
-        on_paper = _Given()
+        on_paper = _SourceCounts()
         for cell, link, question, gender in self.links:
             on_paper.add(cell, link.paper_only, question, gender)
         return on_paper if on_paper.grid.total() >= least else self
@@ -175,11 +175,11 @@ class _Given:
 class _AllCounts:
     """The counts of all sources, by question and survey id (None if entered), and by group."""
 
-    given: defaultdict[Ask, defaultdict[int | None, _Given]] = field(
-        default_factory=lambda: defaultdict(lambda: defaultdict(_Given))
+    by_question: defaultdict[Question, defaultdict[int | None, _SourceCounts]] = field(
+        default_factory=lambda: defaultdict(lambda: defaultdict(_SourceCounts))
     )
     sheets: defaultdict[str, Counter[_Cell]] = field(default_factory=lambda: defaultdict(Counter))
-    asked: defaultdict[str, list[tuple[Origin, int | None]]] = field(
+    invited: defaultdict[str, list[tuple[Origin, int | None]]] = field(
         default_factory=lambda: defaultdict(list)
     )
     words: dict[str, str] = field(default_factory=lambda: dict(GROUP_LABELS))
@@ -191,25 +191,29 @@ class _AllCounts:
             group = groups[link.group]
             origin = Origin("" if link.initiative_id in secret_ids else link.name)
             if not link.is_left_out and (link.asked is not None or link.sheets()):
-                self.asked[group.key].append((origin, link.asked))
+                self.invited[group.key].append((origin, link.asked))
             for gender in group.genders:
                 cell = origin, gender if group.asks_gender else Gender.NOT_STATED
                 self.sheets[group.key][cell] += 0 if link.is_left_out else link.sheets(gender)
                 for question in (
                     candidate for candidate in survey.questions if candidate.group == group.key
                 ):
-                    source = self.given[entries.to_result_question(question, group.name)][survey.id]
+                    source = self.by_question[entries.to_result_question(question, group.name)][
+                        survey.id
+                    ]
                     source.add_link(cell, link, question, gender)
 
     def add_entry(self, entry: FigureEntry) -> None:
         group = entry.key.removeprefix(RESPONSES_PREFIX)
         if entry.is_responses:
-            self.asked[group].append((Origin(), entry.whole))
+            self.invited[group].append((Origin(), entry.whole))
         for gender, share in entry.shares.items():
             if entry.is_responses:
                 self.sheets[group][Origin(), gender] += share.whole
             else:
-                self.given[NATIONAL_QUESTIONS[entry.key]][None].cells[Origin(), gender] += share
+                self.by_question[NATIONAL_QUESTIONS[entry.key]][None].cells[Origin(), gender] += (
+                    share
+                )
 
 
 def aggregate_results(
@@ -237,7 +241,7 @@ def aggregate_results(
         for national_entry in national
     }
 
-    def compute_figure(ask: Ask) -> KeyFigure:
+    def compute_figure(ask: Question) -> KeyFigure:
         in_riket = riket.get(ask.key, {}) if ask in NATIONAL_QUESTIONS.values() else {}
         figure = _compute_key_figure(
             ask, counts, in_riket, min_group_size, is_exact=not fewest_persons or ask == REGISTER
@@ -248,7 +252,10 @@ def aggregate_results(
         return figure
 
     asks = _sort_questions(
-        [*counts.given, *(NATIONAL_QUESTIONS[key] for key in riket if key in NATIONAL_QUESTIONS)],
+        [
+            *counts.by_question,
+            *(NATIONAL_QUESTIONS[key] for key in riket if key in NATIONAL_QUESTIONS),
+        ],
         counts,
     )
     turnouts = {
@@ -256,12 +263,12 @@ def aggregate_results(
             group, counts, riket.get(RESPONSES_PREFIX + group, {}).get(Gender.ALL), min_group_size
         )
         for group in counts.words
-        if counts.asked[group]
+        if counts.invited[group]
     }
     return Results(year, min_group_size, _Figures(asks, compute_figure), turnouts)
 
 
-def _sort_questions(asks: Sequence[Ask], counts: _AllCounts) -> list[Ask]:
+def _sort_questions(asks: Sequence[Question], counts: _AllCounts) -> list[Question]:
     groups, keys = (
         [*counts.words, REGISTER.group],
         {key: position for position, key in enumerate(NATIONAL_QUESTIONS)},
@@ -289,7 +296,7 @@ def _mask_margins(
 
 
 def _compute_key_figure(
-    ask: Ask,
+    ask: Question,
     counts: _AllCounts,
     national: Mapping[Gender, int],
     min_group_size: int,
@@ -311,7 +318,9 @@ def _compute_key_figure(
             return find_hidden_margins(grid, min_group_size, already)
         return hide_unanimous(cells, min_group_size, already)
 
-    answered_sources = [source for source in counts.given[ask].values() if source.grid.total()]
+    answered_sources = [
+        source for source in counts.by_question[ask].values() if source.grid.total()
+    ]
     all_sources = [source.without_few_on_the_web(min_group_size) for source in answered_sources]
     large_sources = [source for source in all_sources if source.grid.total() >= min_group_size]
     # By the group's forms, so that the same rows are hidden under all of its questions.
@@ -366,7 +375,7 @@ def _compute_key_figure(
 def _compute_turnout(
     group: str, counts: _AllCounts, national: int | None, min_group_size: int
 ) -> Turnout:
-    sheets, links = counts.sheets[group], counts.asked[group]
+    sheets, links = counts.sheets[group], counts.invited[group]
     hidden_margins = find_hidden_margins(sheets, min_group_size) if sheets.total() else set()
     visible = _mask_margins(
         {cell: Share(count, count) for cell, count in sheets.items()}, hidden_margins
@@ -384,7 +393,7 @@ def _compute_turnout(
 def describe_excess_answers(year_results: Results) -> Iterator[str]:
     """Yield a warning for each group or initiative with more answers than people asked."""
     for turnout in year_results.turnouts.values():
-        for margin, asked_count in turnout.asked.items():
+        for margin, asked_count in turnout.invited.items():
             if (answers := turnout.parts.get(margin) or 0) > asked_count and margin != Origin():
                 label = (
                     f"{turnout.word}, {margin.name}" if isinstance(margin, Origin) else turnout.word
@@ -392,7 +401,7 @@ def describe_excess_answers(year_results: Results) -> Iterator[str]:
                 yield f"{label}: {answers} har svarat, men bara {asked_count} är tillfrågade."
 
 
-def list_implausible_figures(year_results: Results) -> Iterator[tuple[Ask, str]]:
+def list_implausible_figures(year_results: Results) -> Iterator[tuple[Question, str]]:
     """Yield (question, warning) for figures that are inconsistent or implausible together."""
     for ask, figure in year_results.figures.items():
         share, turnout = figure.share, year_results.turnouts.get(ask.group)

@@ -160,17 +160,21 @@ STATE_TAGS = {
 class Readiness:
     """The facts that decide whether a survey can be opened."""
 
-    asked: frozenset[str]  # the groups that have questions
-    linked: frozenset[str]  # the groups that have links
+    with_questions: frozenset[str]  # the groups that have questions
+    with_links: frozenset[str]  # the groups that have links
     overdue: bool
 
 
 def _check_has_links(facts: Readiness) -> str | None:
-    return None if facts.linked else "survey.no_links"
+    return None if facts.with_links else "survey.no_links"
 
 
 def _check_has_questions(facts: Readiness) -> str | None:
-    return None if facts.asked and facts.linked <= facts.asked else "survey.no_questions"
+    return (
+        None
+        if facts.with_questions and facts.with_links <= facts.with_questions
+        else "survey.no_questions"
+    )
 
 
 def _check_not_overdue(facts: Readiness) -> str | None:

@@ -159,7 +159,7 @@ def survey(year: int, survey_id: int) -> ViewResponse:
         unreached=[
             group
             for key, group in current_survey.groups.items()
-            if key in facts.asked - facts.linked
+            if key in facts.with_questions - facts.with_links
         ],
         unlinked=[initiative for initiative in running if initiative.id not in linked_ids],
         overused=queries.list_overused_links(session, current_survey)
@@ -205,7 +205,7 @@ def step(year: int, survey_id: int, name: str) -> ViewResponse:
         return redirect_to("surveys.survey", year=year, survey_id=survey_id)
     if request.method != "POST":
         asked_groups = (
-            services.compute_readiness(current_survey).asked
+            services.compute_readiness(current_survey).with_questions
             if event is SurveyEvent.OPEN
             else current_survey.groups
         )

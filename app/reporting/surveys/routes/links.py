@@ -193,7 +193,7 @@ def bundle(year: int, survey_id: int, link_id: int, number: int | None) -> ViewR
     invitation, actor = _get_link_or_404(year, survey_id, link_id), require_actor()
     survey, bundles = invitation.survey, {stored.number: stored for stored in invitation.bundles}
     stored_bundle = None if number is None else db.or_404(bundles.get(number))
-    form = forms.BundleForm.of(
+    form = forms.BundleForm.for_group(
         survey.groups[invitation.group],
         domain.filter_group_questions(invitation.group, survey.questions),
         stored_bundle.counts if stored_bundle else {},

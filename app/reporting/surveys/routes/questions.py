@@ -108,7 +108,7 @@ def question(year: int, survey_id: int, key: str, name: str) -> ViewResponse:
     is_fully_editable = (
         survey.state is SurveyState.DRAFT or name not in existing or "text" in request.form
     )
-    form = (forms.QuestionForm if is_fully_editable else forms.KeyFigureForm).of(
+    form = (forms.QuestionForm if is_fully_editable else forms.KeyFigureForm).from_question(
         current, survey.version_id
     )
     actor, action = require_actor(), request.form.get("do")

@@ -202,8 +202,8 @@ def set_asked(session: Session, *, actor: Actor, link: SurveyInvitation, asked: 
 def compute_readiness(survey: Survey) -> domain.Readiness:
     """Return what decides whether the survey can be opened."""
     return domain.Readiness(
-        asked=frozenset(question.group for question in survey.question_rows),
-        linked=frozenset(link.group for link in survey.invitations),
+        with_questions=frozenset(question.group for question in survey.question_rows),
+        with_links=frozenset(link.group for link in survey.invitations),
         overdue=domain.is_overdue(survey.last_day, clock.today()),
     )
 

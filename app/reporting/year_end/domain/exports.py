@@ -307,7 +307,7 @@ SENTENCES = {
 class OfficeInput:
     """The office's input for a value: its own override, and the value it has transferred."""
 
-    own: str | None = None  # money in öre
+    override: str | None = None  # money in öre
     carried: str | None = None
 
 
@@ -318,7 +318,7 @@ class Value:
     key: str
     field: Field
     fact: Fact | None
-    kept: OfficeInput
+    office_input: OfficeInput
     thousands: bool
     under: str  # the heading of its part
 
@@ -341,7 +341,11 @@ class Value:
 
     @property
     def _raw(self) -> int | str | None:
-        return self.fact.value if self.fact and self.kept.own is None else self.kept.own
+        return (
+            self.fact.value
+            if self.fact and self.office_input.override is None
+            else self.office_input.override
+        )
 
     @property
     def figure(self) -> int | str | None:
@@ -361,7 +365,7 @@ class Value:
     @property
     def note(self) -> str:
         """A note on the value's source."""
-        if self.kept.own is not None:
+        if self.office_input.override is not None:
             return (
                 f"Kansliets eget värde. {f'Klubba har {self.computed}.' * bool(self.fact)}".strip()
             )
@@ -370,12 +374,12 @@ class Value:
     @property
     def ticked(self) -> bool:
         """Whether the current value has been transferred; a changed value loses its tick."""
-        return self.kept.carried == self.text
+        return self.office_input.carried == self.text
 
     @property
     def fallen(self) -> bool:
         """Whether the value has changed since it was transferred."""
-        return self.kept.carried is not None and not self.ticked
+        return self.office_input.carried is not None and not self.ticked
 
 
 @dataclass(frozen=True, slots=True)

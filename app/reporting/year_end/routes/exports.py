@@ -55,7 +55,7 @@ class OwnForm(Form):
 
 def build_own_value_form(value: Value) -> OwnForm:
     """Return the form that suits a value, filled with the office's own."""
-    kind, own_value = value.field.kind, value.kept.own
+    kind, own_value = value.field.kind, value.office_input.override
     initial = own_value if own_value is None or kind is Kind.TEXT else int(own_value)
     return OwnForm.with_fields({"own": _FIELDS[kind]}, own=initial)
 

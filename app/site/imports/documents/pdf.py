@@ -15,7 +15,7 @@ from app.documents.pdf.page_images import PDFIUM_LOCK, open_pdf
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import join_words
 from app.site.imports.documents import pdf_tables
-from app.site.imports.documents.pdf_lines import Letter, Letters, build_paragraphs, group_into_lines
+from app.site.imports.documents.pdf_lines import Glyph, Glyphs, build_paragraphs, group_into_lines
 from app.site.imports.documents.pdf_tables import NEAR, Grid, Rule
 from app.site.imports.domain import flow, source
 
@@ -30,7 +30,7 @@ _NARROWEST = 0.65  # of a page's width: no text is broken further to the left
 @dataclass(frozen=True, slots=True)
 class _Page:
     number: int
-    letters: Letters
+    letters: Glyphs
     grids: list[Grid]
     width: float
     height: float
@@ -128,7 +128,7 @@ class _RuledTable:
 
 def _split_tables_and_text(
     pages: list[_Page],
-) -> Iterator[tuple[_Page, _RuledTable | list[Letters]]]:
+) -> Iterator[tuple[_Page, _RuledTable | list[Glyphs]]]:
     """Yield tables and runs of lines, joining a table that continues on the next page."""
     last_table: _RuledTable | None = None
     for page in pages:
@@ -158,7 +158,7 @@ def _split_tables_and_text(
                     yield page, (last_table := _RuledTable(grid.xs, page.number, rows))
 
 
-def _extract_characters(page: Any) -> Iterator[Letter]:
+def _extract_characters(page: Any) -> Iterator[Glyph]:
     font, space = ctypes.create_string_buffer(128), ""
     for index in range(page.count_chars()):
         char = chr(pdfium.FPDFText_GetUnicode(page, index))
@@ -167,7 +167,7 @@ def _extract_characters(page: Any) -> Iterator[Letter]:
             continue
         pdfium.FPDFText_GetFontInfo(page, index, font, len(font), None)
         char = "-" if char in _HYPHENS else char
-        yield Letter(space + char, *_get_char_box(page, index), b"bold" in font.value.lower())
+        yield Glyph(space + char, *_get_char_box(page, index), b"bold" in font.value.lower())
         space = ""
 
 
@@ -212,6 +212,6 @@ def _list_stroke_boxes(path: Any) -> Iterator[tuple[float, ...]]:
             yield min(x1, x2), min(y1, y2), max(x1, x2), max(y1, y2)
 
 
-def _has_columns(line: Letters) -> bool:
+def _has_columns(line: Glyphs) -> bool:
     """Say whether a line is of a table or a header, which may reach beyond the text's margin."""
     return any(letter.sign[0] == "\t" for letter in line[_MAX_LABEL_LENGTH:])

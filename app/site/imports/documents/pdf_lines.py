@@ -21,7 +21,7 @@ _WORD_REMAINDER_PATTERN = re.compile(
 _BULLET_PATTERN = re.compile(r"^[\ue000-\uf8ff]\s*")  # of Word's symbol fonts
 
 
-class Letter(NamedTuple):
+class Glyph(NamedTuple):
     """A positioned character, with any space or tab that precedes it."""
 
     sign: str
@@ -32,12 +32,12 @@ class Letter(NamedTuple):
     bold: bool
 
 
-Letters = list[Letter]
+Glyphs = list[Glyph]
 
 
-def group_into_lines(glyphs: Iterable[Letter]) -> list[Letters]:
+def group_into_lines(glyphs: Iterable[Glyph]) -> list[Glyphs]:
     """Group characters into lines in writing order, which keeps a cell's lines together."""
-    lines: list[Letters] = []
+    lines: list[Glyphs] = []
     for glyph in glyphs:
         previous, char = lines[-1][-1] if lines else None, glyph.sign
         if (
@@ -53,18 +53,18 @@ def group_into_lines(glyphs: Iterable[Letter]) -> list[Letters]:
     return lines
 
 
-def get_line_text(line: Letters) -> str:
+def get_line_text(line: Glyphs) -> str:
     return _BULLET_PATTERN.sub("• ", "".join(glyph.sign for glyph in line).strip())
 
 
-def is_directly_above(line: Letters, following: Letters) -> bool:
+def is_directly_above(line: Glyphs, following: Glyphs) -> bool:
     """Say whether a line lies right below another, as in a paragraph."""
     height = line[-1].top - line[-1].bottom
     return -height < line[-1].bottom - following[0].top < height * _CLOSE
 
 
 def build_paragraphs(
-    lines: Sequence[Letters], page: int, right_edge: float
+    lines: Sequence[Glyphs], page: int, right_edge: float
 ) -> Iterator[SourceParagraph]:
     """Yield a paragraph per line, joining lines broken inside a word, address or number."""
     text = ""
@@ -83,12 +83,12 @@ def build_paragraphs(
             text = ""
 
 
-def is_bold(line: Letters) -> bool:
+def is_bold(line: Glyphs) -> bool:
     """Say whether all of a line is bold."""
     return all(glyph.bold for glyph in line)
 
 
-def _is_wrapped_at_edge(line: Letters, following: Letters, right_edge: float) -> bool:
+def _is_wrapped_at_edge(line: Glyphs, following: Glyphs, right_edge: float) -> bool:
     first_word_end = next(
         (glyph.left for glyph in following[1:] if glyph.sign[0].isspace()), following[-1].right
     )
@@ -96,7 +96,7 @@ def _is_wrapped_at_edge(line: Letters, following: Letters, right_edge: float) ->
     return line[-1].right + space + first_word_end - following[0].left > right_edge
 
 
-def build_cell(lines: Sequence[Letters], right_edge: float, page: int = 0) -> SourceCell:
+def build_cell(lines: Sequence[Glyphs], right_edge: float, page: int = 0) -> SourceCell:
     """Build a table cell, rejoining lines that were only wrapped by the cell's width."""
     paragraphs = tuple(build_paragraphs(lines, page, right_edge))
     full_lines = {
@@ -118,7 +118,7 @@ def build_cell(lines: Sequence[Letters], right_edge: float, page: int = 0) -> So
     return SourceCell(text, bold=bool(lines) and all(map(is_bold, lines)), paragraphs=paragraphs)
 
 
-def _is_filled_by_one_word(line: Letters, following: Letter, edge: float) -> bool:
+def _is_filled_by_one_word(line: Glyphs, following: Glyph, edge: float) -> bool:
     """Say whether one word fills a line, so that not even one more letter had room."""
     room = edge - line[-1].right
     return " " not in get_line_text(line) and -1 < room < following.right - following.left

@@ -9,8 +9,8 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from app.site.imports.documents.pdf_lines import (
-    Letter,
-    Letters,
+    Glyph,
+    Glyphs,
     build_cell,
     get_line_text,
     group_into_lines,
@@ -64,15 +64,15 @@ class Grid:
             [*self._level, Rule(self.bottom, 0, 0), Rule(self.top, 0, 0)]
         )
 
-    def contains(self, glyph: Letter) -> bool:
+    def contains(self, glyph: Glyph) -> bool:
         """Say whether a character is inside the grid."""
         return self.ys[0] < glyph.bottom < self.ys[-1] and self.xs[0] < glyph.right <= self.xs[-1]
 
-    def rows(self, glyphs: Iterable[Letter], page: int) -> list[list[SourceCell]]:
+    def rows(self, glyphs: Iterable[Glyph], page: int) -> list[list[SourceCell]]:
         """Return the cells from the top; those merged downwards are repeated."""
         columns, rows = range(len(self.xs) - 1), range(len(self.ys) - 1)
         origin_by_cell = {(x, y): self._find_merge_origin(x, y) for x in columns for y in rows}
-        glyphs_by_cell: dict[tuple[int, int], Letters] = defaultdict(list)
+        glyphs_by_cell: dict[tuple[int, int], Glyphs] = defaultdict(list)
         for glyph in glyphs:
             x = max(bisect(self.xs, (glyph.left + glyph.right) / 2) - 1, 0)
             glyphs_by_cell[
@@ -118,7 +118,7 @@ def find_grids(vertical: Sequence[Rule], horizontal: Sequence[Rule], height: flo
     ]
 
 
-def build_aligned_rows(pages: Iterable[Sequence[Letters]]) -> list[list[SourceCell]]:
+def build_aligned_rows(pages: Iterable[Sequence[Glyphs]]) -> list[list[SourceCell]]:
     """Split lines into rows with each cell under its header, preserving empty cells."""
     table_rows: list[list[SourceCell]] = []
     lefts: list[float] = []
@@ -130,7 +130,7 @@ def build_aligned_rows(pages: Iterable[Sequence[Letters]]) -> list[list[SourceCe
         if not lefts or len(row) == 1:
             table_rows.append([build_cell(cell, math.inf) for cell in row])
             continue
-        columns: list[Letters] = [[] for _ in lefts]
+        columns: list[Glyphs] = [[] for _ in lefts]
         for part in (part for line in lines for part in _split_line(line, lefts)):
             columns[max(bisect(lefts, (part[0].left + part[-1].right) / 2) - 1, 0)] += part
         edges = [*(left - 2 * _PADDING for left in lefts[1:]), 0]
@@ -143,7 +143,7 @@ def build_aligned_rows(pages: Iterable[Sequence[Letters]]) -> list[list[SourceCe
     return table_rows if lefts else []
 
 
-def _split_line(line: Letters, lefts: Sequence[float] = ()) -> Iterator[Letters]:
+def _split_line(line: Glyphs, lefts: Sequence[float] = ()) -> Iterator[Glyphs]:
     """Split a line at its tabs, and where a word begins at a column's edge."""
     starts = [
         n
@@ -154,9 +154,9 @@ def _split_line(line: Letters, lefts: Sequence[float] = ()) -> Iterator[Letters]
     return (line[start:end] for start, end in pairwise([0, *starts, len(line)]))
 
 
-def _group_into_rows(lines: Iterable[Letters]) -> Iterator[list[list[Letters]]]:
+def _group_into_rows(lines: Iterable[Glyphs]) -> Iterator[list[list[Glyphs]]]:
     """Yield the lines of each cell of each row; tables are written cell by cell."""
-    row: list[list[Letters]] = []
+    row: list[list[Glyphs]] = []
     for part in (part for line in lines for part in _split_line(line)):
         last = row[-1][-1] if row else part
         if row and part[0].left > last[-1].right and part[0].top > last[0].bottom:
@@ -173,5 +173,5 @@ def _group_into_rows(lines: Iterable[Letters]) -> Iterator[list[list[Letters]]]:
     yield from _finish_row(row)
 
 
-def _finish_row(row: list[list[Letters]]) -> list[list[list[Letters]]]:
+def _finish_row(row: list[list[Glyphs]]) -> list[list[list[Glyphs]]]:
     return [row] if row[1:] else [[[line]] for cell in row for line in cell]

@@ -105,12 +105,12 @@ def _is_board_meeting_title(text: str) -> bool:
 
 def _split_title_and_place(entry: CalendarEntry) -> None:
     """Split an entry's text into title and place, if some part names the kind of event."""
-    entry.what = _COMMENTARY_PATTERN.sub("", entry.what)
-    parts = _SEPARATOR_PATTERN.split(entry.what)
+    entry.title = _COMMENTARY_PATTERN.sub("", entry.title)
+    parts = _SEPARATOR_PATTERN.split(entry.title)
     title = next((part for part in parts if _BOARD_PATTERN.search(part)), parts[0])
     if _BOARD_PATTERN.search(title) or _OTHER_EVENT_PATTERN.search(title):
         title = re.split(r" (?:i|på|hos|via) (?=[A-ZÅÄÖ]|kansli)", title)[0]
-        entry.what, entry.place = title, _clean_place(entry.what.replace(title, "", 1))
+        entry.title, entry.place = title, _clean_place(entry.title.replace(title, "", 1))
 
 
 def _clean_place(text: str) -> str:
@@ -143,7 +143,7 @@ def _read_entries(source: Source, mapper: Mapper) -> tuple[list[CalendarEntry], 
 def read_calendar(source: Source, context: Context, mapper: Mapper) -> list[ImportRow]:
     """Parse a calendar into rows for board meetings and rows for all other days."""
     entries, defaults = _read_entries(source, mapper)
-    names_board = any(_is_board_meeting_title(entry.what) for entry in entries)
+    names_board = any(_is_board_meeting_title(entry.title) for entry in entries)
     has_times = any(entry.starts_at for entry in entries)
     rows: dict[tuple[object, ...], ImportRow] = {}
     titles = {title for entry in entries if (title := _get_title(entry))}
@@ -152,18 +152,18 @@ def read_calendar(source: Source, context: Context, mapper: Mapper) -> list[Impo
         [
             entry
             for entry in entries
-            if _is_board_meeting_title(entry.what)
-            or not _OTHER_EVENT_PATTERN.search(f"{entry.what} {entry.under}")
+            if _is_board_meeting_title(entry.title)
+            or not _OTHER_EVENT_PATTERN.search(f"{entry.title} {entry.under}")
         ]
     )
     cancelled_days = {
         entry.day
         for entry in entries
-        if entry.loose and _CANCELLATION_NOTE_PATTERN.search(entry.what)
+        if entry.loose and _CANCELLATION_NOTE_PATTERN.search(entry.title)
     }
     timed_days = {entry.day for entry in entries if entry.starts_at}
     for entry in sorted(entries, key=lambda entry: str(entry.day)):
-        if entry.loose and not entry.what and not entry.starts_at and entry.day in timed_days:
+        if entry.loose and not entry.title and not entry.starts_at and entry.day in timed_days:
             continue  # named among the others first, and then with hours of its own
         entry.cancelled = entry.cancelled or entry.day in cancelled_days
         row = _build_row(entry, defaults, names_board=names_board, has_times=has_times)
@@ -189,8 +189,8 @@ def read_calendar(source: Source, context: Context, mapper: Mapper) -> list[Impo
 
 def _get_title(entry: CalendarEntry) -> str:
     """Return the entry's title if it names the board, else a short heading above it."""
-    if _is_board_meeting_title(entry.what):
-        return entry.what
+    if _is_board_meeting_title(entry.title):
+        return entry.title
     is_heading = len(entry.under.split()) <= _HEADING_WORDS and not _OTHER_EVENT_PATTERN.search(
         entry.under
     )
@@ -271,20 +271,20 @@ def _build_row(
 
     If the list never names the board, an entry that is called nothing else is its meeting.
     """
-    if _is_board_meeting_title(entry.what):
+    if _is_board_meeting_title(entry.title):
         return _build_meeting_row(entry, defaults)
-    if not _OTHER_EVENT_PATTERN.search(f"{entry.what} {entry.under}"):
-        if not entry.what:
+    if not _OTHER_EVENT_PATTERN.search(f"{entry.title} {entry.under}"):
+        if not entry.title:
             return _build_meeting_row(entry, defaults)
         if (
             not names_board
             and entry.loose
             and (entry.starts_at or defaults.starts_at or not has_times)
         ):
-            return _build_meeting_row(replace(entry, place=_clean_place(entry.what)), defaults)
+            return _build_meeting_row(replace(entry, place=_clean_place(entry.title)), defaults)
         if not names_board and entry.starts_at:
             return _build_meeting_row(entry, defaults, unsure=True)
-    values = {"day": entry.day, "what": entry.what.partition("\t")[0] or entry.under}
+    values = {"day": entry.day, "what": entry.title.partition("\t")[0] or entry.under}
     meeting = {
         "group": MEETING.name,
         "values": format_row_fields(MEETING, _build_meeting_row(entry, defaults)),
@@ -296,7 +296,7 @@ def _build_meeting_row(
     entry: CalendarEntry, defaults: CalendarEntry, *, unsure: bool = False
 ) -> ImportRow:
     is_cancelled = (
-        entry.cancelled or _CANCELLED_PATTERN.search(f"{entry.what} {entry.place}") is not None
+        entry.cancelled or _CANCELLED_PATTERN.search(f"{entry.title} {entry.place}") is not None
     )
     doubts = {"": "Det står inte att det är styrelsen som sammanträder."} if unsure else {}
     hours = entry if entry.starts_at else defaults

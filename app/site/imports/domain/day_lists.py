@@ -205,7 +205,7 @@ def _parse_month_grid(
                     )
                     if not entry.starts_at:
                         entry.starts_at, entry.ends_at = starts_at, ends_at
-                    entry.what, entry.loose = words.strip(_STRIP_CHARS), True
+                    entry.title, entry.loose = words.strip(_STRIP_CHARS), True
                     if re.search(r"[*†)¹²]", line.at(column).text):
                         entry.doubt = "Dagen har en not. Gäller annan tid eller plats?"
                     entry.read, entry.where = f"{day}: {line.text}", table.where(line)
@@ -260,13 +260,13 @@ def _parse_table_entries(
             mapper.use_cells(line.cells if _is_period_heading(line.text) else ())
         elif re.search(r"\d", cells[date_column]):
             entry = _parse_row_entry(cells[date_column], cells, year)
-            entry.what = head.text(line, "what") or _get_crossed_column_names(head, line)
+            entry.title = head.text(line, "what") or _get_crossed_column_names(head, line)
             entry.cancelled, entry.doubt = (
                 line.struck_or_hidden,
                 _describe_date_doubt(entry, cells[date_column], year),
             )
             if not entry.starts_at:  # a meeting's remark is about it; another day's is its name
-                entry.what = entry.what or head.text(line, "remark")
+                entry.title = entry.title or head.text(line, "remark")
             mapper.use_line(head, line)
             remark = head.text(line, "remark") if entry.starts_at else ""
             entry.remarks = tuple(filter(None, (head.text(line, "state"), remark)))
@@ -308,7 +308,7 @@ def _parse_row_entry(date_text: str, cells: dict[str, str], year: int | None) ->
         if match
         else CalendarEntry(times.parse_date_or_text(date_text, year))
     )
-    entry.place, entry.what = entry.what, ""
+    entry.place, entry.title = entry.title, ""
     for name in ("starts_at", "ends_at"):  # 15.30 is the number 15,3 to Excel
         cells[name] = re.sub(r"^(\d\d?),3$", r"\1.30", cells[name])
     if re.fullmatch(r"\d{4}-\d\d-\d\d", cells["starts_at"]):  # 9-12 is a day to Excel
@@ -378,7 +378,7 @@ def _parse_line_entries(source: Source, mapper: Mapper) -> Iterator[CalendarEntr
 
 
 def _build_entry(date_match: re.Match[str], rest: str, year: int | None) -> CalendarEntry:
-    """Build an entry from a date and the times after it; other text goes in ``what``."""
+    """Build an entry from a date and the times after it; other text goes in ``title``."""
     starts_at, ends_at, rest = times.extract_times(rest)
     words = "\t".join(
         filter(None, (part.strip(_STRIP_CHARS) for part in re.split(r"[\t\n]", rest)))

@@ -23,13 +23,13 @@ class CalendarEntry:
     """A day in a calendar or list; a date or time left as text could not be parsed."""
 
     day: date | str
-    what: str = ""
+    title: str = ""
     starts_at: time | str = ""
     ends_at: time | str = ""
     ends_on: date | str = ""
     place: str = ""
     under: str = ""  # the heading above it
-    loose: bool = False  # ``what`` is all the words of a line, the place among them
+    loose: bool = False  # ``title`` is all the words of a line, the place among them
     cancelled: bool = False
     remarks: tuple[str, ...] = ()  # from columns for them and for statuses
     yearless: str = ""  # the day as it is written, when that is without a year

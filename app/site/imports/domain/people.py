@@ -65,7 +65,7 @@ def read_people(source: Source, context: Context, mapper: Mapper) -> Iterator[Im
     """Yield a row for each person and each vacant seat."""
     entries, file_defaults = people_lists.read_entries(source, context, mapper)
     name_only_flags = [
-        (mentioned.above | mentioned.own).keys() == {MentionKind.NAME} and not mentioned.where
+        (mentioned.above | mentioned.own_facts).keys() == {MentionKind.NAME} and not mentioned.where
         for mentioned in entries
     ]
     for entry, only_a_name in zip(entries, name_only_flags, strict=True):
@@ -77,17 +77,17 @@ def read_people(source: Source, context: Context, mapper: Mapper) -> Iterator[Im
 
 
 def _build_person_row(entry: PersonEntry, file_defaults: Facts, context: Context) -> ImportRow:
-    facts, doubts = file_defaults | entry.above | entry.own, dict(entry.doubts)
+    facts, doubts = file_defaults | entry.above | entry.own_facts, dict(entry.doubts)
     role = facts.get(MentionKind.ROLE, "")
     if role == told.SECOND_VICE:
         role, doubts["role"] = Role.REGULAR, "Andre vice ordförande läggs in som ledamot."
-    if not role and facts.get(MentionKind.ORDER) and MentionKind.ORDER in entry.own:
+    if not role and facts.get(MentionKind.ORDER) and MentionKind.ORDER in entry.own_facts:
         role = Role.SUBSTITUTE
     body = told.resolve_body_name(facts.get(MentionKind.BODY, context.board), context)
     group = body if not role and body != context.board else ""  # named, but without a role
     body = "" if role in NON_BODY_ROLES or not role else body
     if group:
-        facts = entry.above | entry.own  # a term that is said once is the board's
+        facts = entry.above | entry.own_facts  # a term that is said once is the board's
     member = told.resolve_member_name(
         clean_line(fold_for_search(facts.get(MentionKind.MEMBER, ""))), context
     )
@@ -104,7 +104,7 @@ def _build_person_row(entry: PersonEntry, file_defaults: Facts, context: Context
         "role": role,
         "member_organisation": "" if role in NON_BODY_ROLES else member,
         "order_of_call": facts.get(MentionKind.ORDER) if role == Role.SUBSTITUTE else None,
-        **_parse_term(facts, entry.own, doubts, context if body == context.board else None),
+        **_parse_term(facts, entry.own_facts, doubts, context if body == context.board else None),
     }
     source_text = "\n".join(entry.read)
     if facts.get(MentionKind.NAME) == told.VACANT:

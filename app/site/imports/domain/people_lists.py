@@ -68,7 +68,7 @@ Facts = dict[str, str]
 class PersonEntry:
     """A person in the list, with their own facts and those from the headings above."""
 
-    own: Facts
+    own_facts: Facts
     above: Facts
     read: list[str]
     where: str = ""
@@ -77,9 +77,12 @@ class PersonEntry:
     def add_mentions(self, new_mentions: Iterable[Mention]) -> None:
         """Store each mention, unless a value of its kind is already known."""
         for mention in new_mentions:
-            if mention.about is MentionKind.ROLE and self.own.get(mention.about) == Role.REGULAR:
-                del self.own[mention.about]  # "ledamot och ordförande"
-            self.own.setdefault(mention.about, mention.value)
+            if (
+                mention.about is MentionKind.ROLE
+                and self.own_facts.get(mention.about) == Role.REGULAR
+            ):
+                del self.own_facts[mention.about]  # "ledamot och ordförande"
+            self.own_facts.setdefault(mention.about, mention.value)
 
 
 class _Reader:
@@ -184,7 +187,7 @@ class _Reader:
             names = {
                 comparison_key(word)
                 for entry in self.entries[count:]
-                for word in entry.own.get(MentionKind.NAME, "").split()
+                for word in entry.own_facts.get(MentionKind.NAME, "").split()
             }
             self.mapper.use_cells(
                 cell
@@ -228,16 +231,18 @@ class _Reader:
             self._infer_order_from_row_number(head, line, entry)
             self.mapper.use_cells(cells)
             entry.doubts |= {"": doubt} if doubt else {}
-            previous_member = self.entries[count - 1].own.get(MentionKind.MEMBER) if count else None
+            previous_member = (
+                self.entries[count - 1].own_facts.get(MentionKind.MEMBER) if count else None
+            )
             lacks_member = (
-                MentionKind.MEMBER not in entry.above | entry.own and "member" in head.columns
+                MentionKind.MEMBER not in entry.above | entry.own_facts and "member" in head.columns
             )
             if (
                 previous_member
                 and lacks_member
-                and entry.own.get(MentionKind.ROLE) not in NON_BODY_ROLES
+                and entry.own_facts.get(MentionKind.ROLE) not in NON_BODY_ROLES
             ):
-                entry.own[MentionKind.MEMBER] = previous_member
+                entry.own_facts[MentionKind.MEMBER] = previous_member
                 entry.doubts[MentionKind.MEMBER] = (
                     "Rutan är tom. Medlemmen är hämtad från raden ovanför."
                 )
@@ -266,13 +271,13 @@ class _Reader:
         """Use a row number that only substitutes have as their order of call, with a doubt."""
         unnamed = "" if head.line.at(0).text else line.at(0).text
         is_substitute_numbering = self.above.get(MentionKind.ROLE) == Role.SUBSTITUTE or (
-            entry.own.get(MentionKind.ROLE) == Role.SUBSTITUTE
+            entry.own_facts.get(MentionKind.ROLE) == Role.SUBSTITUTE
             and not head.text(head.below[0], "number")
         )
         number = re.fullmatch(r"(\d\d?)\.?", head.text(line, "number") or unnamed)
         self.mapper.use_cells([line.at(0)] if number and unnamed else ())
-        if number and is_substitute_numbering and MentionKind.ORDER not in entry.own:
-            entry.own[MentionKind.ORDER] = number[1]
+        if number and is_substitute_numbering and MentionKind.ORDER not in entry.own_facts:
+            entry.own_facts[MentionKind.ORDER] = number[1]
             entry.doubts[MentionKind.ORDER] = (
                 "Det är radens nummer i listan. Är det också ordningen?"
             )
@@ -305,7 +310,7 @@ class _Reader:
         if head.text(line, "mobile"):
             cells.pop("telephone", None)
         column_facts = {
-            MentionKind.ROLE: entry.own.get(MentionKind.ROLE)
+            MentionKind.ROLE: entry.own_facts.get(MentionKind.ROLE)
             or told.parse_role_letter(role)
             or (role and self.mapper.ask("Uppdrag", role, ROLES))
             or role,
@@ -317,12 +322,14 @@ class _Reader:
             MentionKind.FROM: head.text(line, "starts"),
             MentionKind.TO: head.text(line, "ends"),
         }
-        entry.own |= {kind: text for kind, text in column_facts.items() if comparison_key(text)}
-        doubt = self._ask_status(head, line, entry.own)
+        entry.own_facts |= {
+            kind: text for kind, text in column_facts.items() if comparison_key(text)
+        }
+        doubt = self._ask_status(head, line, entry.own_facts)
         unnamed = list(self._read_unmapped_columns(head, line))
         entry.add_mentions(mention for _, mention in unnamed)
-        used = [cell for cell, m in unnamed if entry.own[m.about] == m.value]
-        return entry.own, [*cells.values(), *used], doubt
+        used = [cell for cell, m in unnamed if entry.own_facts[m.about] == m.value]
+        return entry.own_facts, [*cells.values(), *used], doubt
 
     def _ask_status(self, head: TableHeader, line: SourceLine, facts: Facts) -> str:
         """Mark a person who has left; return a doubt about any remark that is not mapped."""
@@ -441,7 +448,7 @@ class _Reader:
                 for n, cell in enumerate(line.cells[start:end])
                 if n <= has_two_name_columns
                 or any(
-                    entry.own.get(m.about) == m.value
+                    entry.own_facts.get(m.about) == m.value
                     for m in find_mentions(cell.text, self.context)
                     if m.about is not MentionKind.NAME
                 )
@@ -472,7 +479,7 @@ class _Reader:
         for text, paragraph, line_mentions in lines:
             kinds = {mention.about for mention in line_mentions}
             is_new_email = MentionKind.EMAIL in kinds and (
-                last is None or MentionKind.EMAIL in last.own
+                last is None or MentionKind.EMAIL in last.own_facts
             )
             if MentionKind.NAME in kinds or is_new_email:
                 last = self._split_line_into_people(text, line_mentions, where)
@@ -499,7 +506,7 @@ class _Reader:
             return "mandat" in text.lower() and terms == 1
         marked = paragraph.bold or paragraph.heading or text.rstrip().endswith(":")
         plural = re.search(r"(?i)ledamöter|suppleanter|revisorer", text) or _FORMER.search(text)
-        repeated_kinds = kinds & _SHARED & (last.own.keys() | self.above.keys())
+        repeated_kinds = kinds & _SHARED & (last.own_facts.keys() | self.above.keys())
         return bool(
             marked or plural or _NO_SEATS.match(text) or repeated_kinds or MentionKind.BODY in kinds
         )
@@ -514,7 +521,7 @@ class _Reader:
         starts: list[int] = []
         for index, mention in enumerate(line_mentions):
             new_address = mention.about is MentionKind.EMAIL and (
-                not line_entries or mention.about in line_entries[-1].own
+                not line_entries or mention.about in line_entries[-1].own_facts
             )
             if mention.about is MentionKind.NAME or new_address:
                 line_entries.append(
@@ -591,7 +598,7 @@ def _fold_presidium_into_board(entries: list[PersonEntry]) -> list[PersonEntry]:
         entry for entry in entries if "presidi" in entry.above.get(MentionKind.BODY, "").lower()
     ]
     if any(
-        (entry.above | entry.own).get(MentionKind.ROLE) == Role.SUBSTITUTE
+        (entry.above | entry.own_facts).get(MentionKind.ROLE) == Role.SUBSTITUTE
         for entry in presidium_entries
     ):
         for entry in presidium_entries:
@@ -623,9 +630,9 @@ def _starts_new_person(line: str, following: str) -> bool:
 
 def _is_chair_mention(entry: PersonEntry) -> bool:
     """Say whether the entry is only a mention in running text as chair or vice chair."""
-    role = entry.own.get(MentionKind.ROLE)
+    role = entry.own_facts.get(MentionKind.ROLE)
     return role in {Role.CHAIR, Role.VICE_CHAIR} and not (
-        entry.where or MentionKind.BODY in entry.own
+        entry.where or MentionKind.BODY in entry.own_facts
     )
 
 
@@ -634,24 +641,28 @@ def _merge_duplicate_people(entries: Sequence[PersonEntry]) -> list[PersonEntry]
     merged: list[PersonEntry] = []
     by_name: dict[frozenset[str], PersonEntry] = {}
     for entry in entries:
-        name = entry.own.get(MentionKind.NAME, "")
+        name = entry.own_facts.get(MentionKind.NAME, "")
         first = by_name.setdefault(frozenset(re.findall(r"\w+", name.lower())), entry)
         roles = [
-            MentionKind.ROLE in candidate.above | candidate.own for candidate in (first, entry)
+            MentionKind.ROLE in candidate.above | candidate.own_facts
+            for candidate in (first, entry)
         ]
-        if first.own.get(MentionKind.ROLE) == Role.REGULAR and _is_chair_mention(entry):
-            first.own[MentionKind.ROLE], roles = entry.own[MentionKind.ROLE], [False]
+        if first.own_facts.get(MentionKind.ROLE) == Role.REGULAR and _is_chair_mention(entry):
+            first.own_facts[MentionKind.ROLE], roles = entry.own_facts[MentionKind.ROLE], [False]
         if (
             first is not entry
             and first.where
             and not entry.where
             and not all(roles)
-            and entry.own.keys() & _TERM
+            and entry.own_facts.keys() & _TERM
         ):
             first.doubts[""] = f"Det står också ”{entry.read[0][:120]}”. Stämmer uppdraget?"
         elif first is entry or all(roles) or name in {"", told.VACANT} or entry.where:
             merged.append(entry)
         else:
-            first.own, first.above = entry.own | first.own, entry.above | first.above
+            first.own_facts, first.above = (
+                entry.own_facts | first.own_facts,
+                entry.above | first.above,
+            )
             first.read += entry.read
     return merged

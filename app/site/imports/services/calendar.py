@@ -50,8 +50,8 @@ KIND = Kind(
     groups=calendar.GROUPS,
     read=calendar.read_calendar,
     as_json=calendar.as_json,
-    known=_describe_duplicate,
+    describe_duplicate=_describe_duplicate,
     save=_save_planned_meeting,
-    in_the_way=_list_undo_blockers,
+    list_undo_obstacles=_list_undo_blockers,
     shown_at="planning.latest",
 )

@@ -112,8 +112,8 @@ KIND = Kind(
     read=initiatives.read_initiatives,
     as_json=initiatives.as_json,
     totals=initiatives.total_by_year,
-    known=_describe_duplicate,
+    describe_duplicate=_describe_duplicate,
     save=_save_initiative,
-    take_back=_undo_import,
+    prepare_undo=_undo_import,
     shown_at="followup.index",
 )

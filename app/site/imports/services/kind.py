@@ -37,16 +37,16 @@ class Kind:
         read: the rows that a source gives; none when it holds nothing of the kind. It takes
             the meaning of columns and statuses from the mapper, and tells it what it has used.
         as_json: what ``--check --json`` prints of one source's settled rows.
-        known: says in a sentence that a row is there already, and it is skipped; else "".
+        describe_duplicate: a message if the row already exists and is skipped; else "".
         save: saves one settled row with its children, or raises DomainError. Every row that it
-            adds to the database is noted, and is removed when the import is taken back.
+            adds to the database is noted, and is removed when the import is undone.
         ask: what the office has to choose before a row can be saved, if anything.
         check: the faults, by field, that a row has with what the association has now.
         totals: the öre by year that the person confirms before saving.
         keeps_file: whether the file itself is handed to ``save``, so that nothing is unread.
-        in_the_way: sentences on what builds on an import, beyond the rows that refer to what it
-            made and what the log says has been done with it since.
-        take_back: what must be done before those rows are removed, such as turning a counter back.
+        list_undo_obstacles: messages on what depends on an import, beyond the rows that refer to
+            what it created and the later changes in the audit log.
+        prepare_undo: runs before those rows are removed, for example to turn a counter back.
         shown_at: the endpoint where the result is seen.
     """
 
@@ -56,14 +56,14 @@ class Kind:
     groups: tuple[Group, ...]
     read: Callable[[Source, Context, Mapper], Iterable[ImportRow]]
     as_json: Callable[[Sequence[ImportRow]], dict[str, Any]]
-    known: Callable[[SaveContext, ImportRow], str]
+    describe_duplicate: Callable[[SaveContext, ImportRow], str]
     save: Callable[[SaveContext, ImportRow], None]
     ask: Callable[[SaveContext, ImportRow], Question | None] = lambda *_: None
     check: Callable[[Context, ImportRow], Mapping[str, str]] = lambda *_: {}
     totals: Callable[[Sequence[ImportRow]], dict[int, int]] | None = None
     keeps_file: bool = False
-    in_the_way: Callable[[Session, CreatedIds], Iterable[str]] = lambda *_: ()
-    take_back: Callable[[Session, Actor | None, CreatedIds], None] = lambda *_: None
+    list_undo_obstacles: Callable[[Session, CreatedIds], Iterable[str]] = lambda *_: ()
+    prepare_undo: Callable[[Session, Actor | None, CreatedIds], None] = lambda *_: None
     shown_at: str = ""
 
     @property

@@ -101,10 +101,10 @@ KIND = Kind(
     groups=minutes.GROUPS,
     read=lambda source, context, _mapper: minutes.read_minutes(source, context),
     as_json=minutes.as_json,
-    known=_describe_duplicate,
+    describe_duplicate=_describe_duplicate,
     save=_save_minutes,
     check=_check_body,
     keeps_file=True,
-    take_back=_undo_import,
+    prepare_undo=_undo_import,
     shown_at="minutes.latest_decisions",
 )

@@ -126,9 +126,9 @@ KIND = Kind(
     groups=(people.SEATS, people.VACANT),
     read=people.read_people,
     as_json=people.as_json,
-    known=_describe_duplicate,
+    describe_duplicate=_describe_duplicate,
     save=_save_person_and_seat,
     ask=_build_namesake_question,
-    in_the_way=_list_undo_blockers,
+    list_undo_obstacles=_list_undo_blockers,
     shown_at="accounts.people",
 )

@@ -235,8 +235,8 @@ KIND = Kind(
     groups=register.GROUPS,
     read=register.read_register,
     as_json=register.as_json,
-    known=_describe_duplicate,
+    describe_duplicate=_describe_duplicate,
     save=_save_register_row,
-    take_back=_undo_import,
+    prepare_undo=_undo_import,
     shown_at="registry.index",
 )

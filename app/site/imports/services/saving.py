@@ -152,7 +152,7 @@ def _save_part(
                 refusals[part.id, n] = {}
             elif new_cases and new_cases.take(row):
                 saved_count += groups[row.group].counted
-            elif kind.known(saving, row):
+            elif kind.describe_duplicate(saving, row):
                 duplicate_count += groups[row.group].counted
             else:
                 kind.save(saving, row)

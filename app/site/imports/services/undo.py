@@ -49,7 +49,7 @@ def list_undo_blockers(session: Session, move: Move) -> list[str]:
     blockers = [
         message
         for kind in _list_kinds_in_undo_order(move)
-        for message in kind.in_the_way(session, move.made)
+        for message in kind.list_undo_obstacles(session, move.made)
     ]
     return list(dict.fromkeys([*blockers, *_describe_dependents(session, move)]))
 
@@ -113,7 +113,7 @@ def undo_import(session: Session, *, actor: Actor | None, move_id: int) -> None:
         raise DomainError("moving_in.built_on", reasons=reasons)
     with track_created_rows(session) as created_keys:
         for kind in _list_kinds_in_undo_order(move):
-            kind.take_back(session, actor, move.made)
+            kind.prepare_undo(session, actor, move.made)
         for table in _list_tables_in_delete_order(move):
             if table.name not in append_only.SEALED_TABLES:
                 _delete_rows(session, actor, table, move.made[table.name])

@@ -48,13 +48,17 @@ class Source(NamedTuple):
     """
 
     table: type[Base]
-    told: Callable[[Session, Ids], Iterator[SearchDocument]]
+    load_documents: Callable[[Session, Ids], Iterator[SearchDocument]]
     parts: Mapping[type[Base], tuple[str, Any]] = {}
 
 
 def load_documents(session: Session, kind: Kind, ids: Ids) -> dict[int, SearchDocument]:
     """Load the search documents of a kind by id, omitting rows that no longer exist."""
-    return {document.id: document for document in SOURCES[kind].told(session, ids)} if ids else {}
+    return (
+        {document.id: document for document in SOURCES[kind].load_documents(session, ids)}
+        if ids
+        else {}
+    )
 
 
 def _join_texts(*texts: str | None) -> str:

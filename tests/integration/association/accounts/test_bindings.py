@@ -60,7 +60,7 @@ def test_an_invitation_binds_once_and_needs_no_password(
     assert not is_logged_in(late)
     assert list_bindings(db_session) == [(bo.user.id, "bo", True)]
     assert (bo.user.password_hash, late.get(link).status_code) == (None, 410)
-    assert queries.person(db_session, bo.id).login is LoginState.ACTIVE
+    assert queries.get_person(db_session, bo.id).login is LoginState.ACTIVE
     assert bo.id in list_person_ids_with_login(db_session)
     assert outbox()[-1].heading == "Kopplingen till BankID är klar"
     with pytest.raises(DomainError, match="login_used"):

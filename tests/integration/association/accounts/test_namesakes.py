@@ -26,7 +26,7 @@ SUBSTITUTE = f"{NAME}\tErsättare\tStyrelsen\tÄlvby kommun\t"
 def sign_up(session, name=NAME, email=EMAIL):
     colleague = Colleague(*name.split(), email)
     return ensure_applicant_login(
-        session, actor=None, colleague=colleague, link_of=str, self_service=True
+        session, actor=None, colleague=colleague, build_link=str, self_service=True
     )
 
 
@@ -125,7 +125,7 @@ def test_migration_marks_people_not_added_by_the_office_as_self_registered(
 ):
     def add(actor, name):
         colleague = Colleague("Ny", name, f"{name}@annat.example")
-        return ensure_applicant_login(db_session, actor=actor, colleague=colleague, link_of=str)
+        return ensure_applicant_login(db_session, actor=actor, colleague=colleague, build_link=str)
 
     colleague = add(people.actor_for(stranger.user), "kollega")
     add(director, "inbjuden")

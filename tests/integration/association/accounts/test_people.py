@@ -217,6 +217,6 @@ def test_the_register_costs_as_many_statements_for_fifty_people_as_for_one(
 
 
 def test_a_user_that_does_not_exist_is_not_found(db_session: Session, office: Actor) -> None:
-    for ask in (queries.get_user, queries.person, queries.get_person_entity):
+    for ask in (queries.get_user, queries.get_person, queries.get_person_entity):
         with pytest.raises(NotFound):
             ask(db_session, 999)

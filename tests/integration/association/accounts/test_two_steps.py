@@ -223,7 +223,7 @@ class TestLoggingIn:
             actor=None,
             person_id=asa.person_id,
             email=asa.email,
-            link_of=lambda token: f"/inbjudan/{token}",
+            build_link=lambda token: f"/inbjudan/{token}",
         )
         new = "åtta blå båtar gungar"
         chosen = client.post(link, data={"password": new, "again": new})

@@ -347,7 +347,7 @@ class Office:
         session.flush()
         year = budget_queries.find_budget_year(session, BUDGET_YEAR)
         about, amounts = (
-            {"actor": self.actor, "row": budget},
+            {"actor": self.actor, "budget": budget},
             {BudgetItem("individual"): (ore, 0, 0)},
         )
         budgets.save_draft(session, version=year.version_id, amounts=amounts, **about)
@@ -365,14 +365,14 @@ class Office:
         meeting = self._find_meeting(another=another)
         version = budget_queries.find_budget_year(self.session, BUDGET_YEAR).version_id
         adopting.propose_budget(
-            self.session, actor=self.actor, row=budget, version=version, meeting_id=meeting.id
+            self.session, actor=self.actor, budget=budget, version=version, meeting_id=meeting.id
         )
         meeting.proposals[case] = case.proposal
 
     @action(2, lambda office: office._list_budget(BudgetState.PROPOSED))
     def withdraw_budget(self, budget):
         version = budget_queries.find_budget_year(self.session, BUDGET_YEAR).version_id
-        adopting.withdraw_proposal(self.session, actor=self.actor, row=budget, version=version)
+        adopting.withdraw_proposal(self.session, actor=self.actor, budget=budget, version=version)
 
     def _list_decided(self):
         is_busy = len(meetings_in(*BEFORE_OPENING, *WRITING)(self)) > 1
@@ -839,11 +839,11 @@ class Office:
         grant, ruling = self._build_ruling(paragraph.case, percent)
         arguments = self._meeting_arguments(paragraph.meeting) | {
             "number": self.session.get_one(Paragraph, paragraph.id).number,
-            "wanted": CorrectionRequest("", "", "Fel belopp", ruling),
+            "request": CorrectionRequest("", "", "Fel belopp", ruling),
         }
         sha256 = corrections.prepare_correction(self.session, **arguments).sha256
         proof = build_signing_credentials(self.session, self.world.director, PASSWORD)
-        corrections.sign_correction(self.session, sha256=sha256, strong=proof, **arguments)
+        corrections.sign_correction(self.session, sha256=sha256, credentials=proof, **arguments)
         paragraph.corrected = grant
 
     @action(3, cases(lambda office, case: not is_pending(office, case)))

@@ -35,7 +35,7 @@ def hold_on_budget(session, world):
         drafting.lock_budget_year(session, 2018),
         {BudgetItem("individual"): (5_000_000 * KR, 0, 0)},
     )
-    where = {"actor": actor, "row": budget}
+    where = {"actor": actor, "budget": budget}
     drafting.save_draft(session, version=year.version_id, amounts=amounts, **where)
     session.flush()
     budget_adopting.propose_budget(session, version=year.version_id, meeting_id=meeting.id, **where)

@@ -123,7 +123,7 @@ def test_older_version_keeps_its_url_and_links_to_the_newer(
     client, db_session, office, published, publish
 ):
     meeting, _ = published("Ring 0910-12 34 50.")
-    key = services.load_masking_review(db_session, meeting.id).found[0].key
+    key = services.load_masking_review(db_session, meeting.id).findings[0].key
     services.undo_masking_decision(db_session, actor=office, meeting_id=meeting.id, key=key)
     services.decide_finding(
         db_session,

@@ -48,7 +48,7 @@ def test_a_new_version_that_shows_more_lets_the_earlier_one_stay(
     meeting = minutes("Ring 0910-12 34 50.")
     decide_all(meeting)
     first = publish(meeting)
-    key = services.load_masking_review(db_session, meeting.id).found[0].key
+    key = services.load_masking_review(db_session, meeting.id).findings[0].key
     services.undo_masking_decision(db_session, actor=office, meeting_id=meeting.id, key=key)
     decide(db_session, office, meeting, Kind.TELEPHONE, Verdict.STAND, reason="Kansliets växel")
     publish(meeting)
@@ -109,7 +109,7 @@ def test_what_was_published_is_verified_against_the_log(db_session, minutes, pub
 
     (verified,) = services.verify_published(db_session)
 
-    assert (verified.what, verified.findings) == ("1 publicerade versioner", ())
+    assert (verified.scope, verified.findings) == ("1 publicerade versioner", ())
 
 
 def test_published_versions_are_those_of_the_frozen_minutes(db_session, minutes, publish):

@@ -240,7 +240,7 @@ def test_undone_decision_makes_the_finding_undecided_again(
 ):
     meeting = minutes(SENSITIVE_TEXT)
     decide_all(meeting)
-    key = services.load_masking_review(db_session, meeting.id).found[0].key
+    key = services.load_masking_review(db_session, meeting.id).findings[0].key
 
     services.undo_masking_decision(db_session, actor=office, meeting_id=meeting.id, key=key)
 

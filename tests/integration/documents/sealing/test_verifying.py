@@ -87,7 +87,7 @@ def test_rule_o4_intact_pdfs_have_no_findings(app, db_session, sealed):
 
     assert list_findings(db_session) == []
     with db.new_session(read_only=True) as session:
-        assert verify_pdfs(session)[0].what == "2 PDF-filer för arkivet, varav 1 med sigill"
+        assert verify_pdfs(session)[0].scope == "2 PDF-filer för arkivet, varav 1 med sigill"
 
 
 def test_rule_o4_one_changed_byte_on_disk_is_named(app, db_session, sealed):

@@ -513,7 +513,7 @@ def test_a_project_is_placed_on_a_row_of_the_budget_and_takes_its_name(office):
     session, names = office.session, ("Samordnare", "Lotsen")
     row = drafting.create_draft(session, actor=None, year=2016)
     amounts = {BudgetItem("structural", name): (500_00, 0, 0) for name in names}
-    drafting.save_draft(session, actor=None, row=row, version=1, amounts=amounts)
+    drafting.save_draft(session, actor=None, budget=row, version=1, amounts=amounts)
     projects_by_name = {project.name: project for project in list_projects(session)}
     projects = """#OBJEKT 6 1 "Samordnare 50 %"
 #OBJEKT 6 2 "P-17"

@@ -214,7 +214,7 @@ def test_services_refuse_unknown_meeting_and_blank_reference(desk):
     desk.draft()
     kwargs = {
         "actor": desk.actor,
-        "row": queries.get_version(desk.session, 2018, 1),
+        "budget": queries.get_version(desk.session, 2018, 1),
         "version": None,
     }
     with pytest.raises(DomainError, match=r"budget\.no_meeting"):

@@ -56,7 +56,7 @@ class NewYear(Story):
     def adopt_budget(self):
         which = {
             "actor": self.actor,
-            "row": drafting.create_draft(self.session, actor=None, year=2017),
+            "budget": drafting.create_draft(self.session, actor=None, year=2017),
         }
         self.session.flush()
         version = budgets.find_budget_year(self.session, 2017).version_id

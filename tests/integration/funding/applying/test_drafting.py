@@ -65,7 +65,7 @@ def save_section(session, actor, application, key, content, version=0, seen_fing
         key=key,
         version=version,
         content=content,
-        seen=seen_fingerprints,
+        base_fingerprints=seen_fingerprints,
     )
 
 

@@ -14,7 +14,7 @@ from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.domain.differences import format_answers
 from app.funding.applications.domain.refusals import AnswersRefused
-from app.funding.applications.domain.tailoring import Start, list_sections
+from app.funding.applications.domain.tailoring import FormPreset, list_sections
 from app.funding.applications.models import Application, Call
 from app.funding.applying.services import drafts
 from app.funding.applying.services.submissions import list_problems
@@ -209,7 +209,7 @@ def test_idea_can_be_expanded_into_full_application(
     assert "Analys" in words
     assert idea.case.number == number
     sent = queries.list_submissions(db_session, idea.id)
-    assert [submission.form.start for submission in sent] == [Start.WHOLE, Start.IDEA]
+    assert [submission.form.start for submission in sent] == [FormPreset.WHOLE, FormPreset.IDEA]
 
 
 def save_full_answers(session, application):
@@ -314,7 +314,7 @@ def test_another_ready_form_takes_the_place_of_the_questions(office, db_session)
     call = open_call(db_session)
     questions = f"{ALL}/{call.id}/fragor"
     submit_form(office, questions, f"{questions}/borja-om", start="idea")
-    assert call.form.start is Start.IDEA
+    assert call.form.start is FormPreset.IDEA
     assert office.post(f"{questions}/borja-om", data={"start": ""}).status_code == 422
     assert office.get(f"{questions}/nonsens").status_code == 404
 
@@ -357,7 +357,7 @@ def test_a_form_saved_as_it_is_or_wrongly_stays_as_it_is(office, db_session, wor
             part=None,
             version=call.version_id,
             content={"reports": "weekly"},
-            seen=None,
+            base_fingerprints=None,
         )
 
 

@@ -40,7 +40,7 @@ def propose(session, world, application):
         DecisionKind.GRANT, get_full_amounts(rulings.list_applied_lines(session, application.id))
     )
     about = {"actor": director_actor(world), "application_id": application.id}
-    proposals.save_proposal(session, **about, version=0, wanted=ruling)
+    proposals.save_proposal(session, **about, version=0, proposed_ruling=ruling)
 
 
 def test_each_next_step_leads_on_and_the_agenda_closes_the_preparation(

@@ -97,7 +97,7 @@ def test_position_can_be_taken_without_written_opinions(db_session, world, meeti
     brief = briefs.build_brief(db_session, application)
     assert brief["yttranden"] == []
     assert brief["stallningstagande"].endswith("den 10 februari 2017 utan skriftliga yttranden.")
-    assert reminders.awaited(db_session, TODAY) == []
+    assert reminders.list_awaited(db_session, TODAY) == []
 
 
 def test_a_group_that_only_meets_is_asked_for_nothing(client, sign_in, db_session, world):
@@ -108,7 +108,7 @@ def test_a_group_that_only_meets_is_asked_for_nothing(client, sign_in, db_sessio
     rounds.notify_group_of_withdrawal(db_session, application=application, preparation=round_)
 
     assert not db_session.scalars(select(OutboxMessage)).all()
-    assert reminders.awaited(db_session, TODAY) == []
+    assert reminders.list_awaited(db_session, TODAY) == []
     assert queries.list_requested_opinions(db_session, world.group_users[0].person_id, TODAY) == []
     sign_in(client, world.group_users[0])
     assert client.get(f"/ansokningar/grupper/{round_.meeting_id}/rapport").status_code == 200

@@ -381,7 +381,7 @@ def test_concurrent_proposal_edits_conflict(db_session, world, application):
             actor=cycle.office(world),
             application_id=application.id,
             version=0,
-            wanted=Ruling(DecisionKind.REJECT, reasons="Medel saknas."),
+            proposed_ruling=Ruling(DecisionKind.REJECT, reasons="Medel saknas."),
         )
     ((_, _, own_text, other_text),) = conflict.value.fields
     assert "avslå" in own_text

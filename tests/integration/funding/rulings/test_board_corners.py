@@ -83,7 +83,7 @@ def test_the_same_proposal_again_needs_no_version(db_session, world, actor):
             actor=actor,
             application_id=application.id,
             version=0,
-            wanted=Ruling(DecisionKind.REJECT, reasons="Medel saknas."),
+            proposed_ruling=Ruling(DecisionKind.REJECT, reasons="Medel saknas."),
         )
     assert len(queries.list_rulings(db_session, application.id)) == 1
 

@@ -22,14 +22,14 @@ pytestmark = pytest.mark.both_databases
 YES, REMOTE, NO = ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE, ReplyAnswer.ABSENT
 
 
-def link_of(token):
+def build_link(token):
     return f"https://klubba.example/svar/{token}"
 
 
 @pytest.fixture
 def summoned(db_session, world, meeting):
     """A meeting whose summons has been sent, with links."""
-    make.send_summons(db_session, world, meeting, reply_link=link_of)
+    make.send_summons(db_session, world, meeting, reply_link=build_link)
     return meeting
 
 
@@ -44,7 +44,7 @@ def say(db_session, world, summoned):
             meeting=summoned,
             person_id=user.person_id,
             answer=answer,
-            **{"link_of": link_of, **values},
+            **{"build_link": build_link, **values},
         )
 
     return give_answer
@@ -82,7 +82,7 @@ class TestAsking:
             meeting=meeting,
             invited=[(guest.id, InviteePart.FOR_INFORMATION), (other.person_id, InviteePart.OTHER)],
         )
-        make.send_summons(db_session, world, meeting, reply_link=link_of)
+        make.send_summons(db_session, world, meeting, reply_link=build_link)
 
         asked_ids = {row.person_id for row in queries.list_replies(db_session, meeting.id)}
         board = {user.person_id for user in world.board_users}
@@ -97,7 +97,7 @@ class TestAsking:
         row = get_reply(db_session, meeting_id=summoned.id, person_id=person)
 
         (mail,) = [m for m in outbox() if m.recipient == world.chair.person.email]
-        assert link_of(token) in mail.body
+        assert build_link(token) in mail.body
         assert token not in row.token_hash
         assert replying.get_reply_by_token(db_session, token=token, address="").id == row.id
 
@@ -106,7 +106,7 @@ class TestAsking:
     ):
         say(world.chair, YES)
         agenda.add_item(db_session, actor=None, meeting=summoned, heading="Nytt ärende")
-        make.send_summons(db_session, world, summoned, reply_link=link_of)
+        make.send_summons(db_session, world, summoned, reply_link=build_link)
 
         row = get_reply(db_session, meeting_id=summoned.id, person_id=world.chair.person_id)
         assert row.answer is YES
@@ -120,7 +120,7 @@ class TestAsking:
         edit_meeting(db_session, world, summoned, held_on=date(2017, 3, 3))
         with pytest.raises(DomainError) as refusal:
             say(world.chair, YES)
-        make.send_summons(db_session, world, summoned, reply_link=link_of)
+        make.send_summons(db_session, world, summoned, reply_link=build_link)
 
         row = get_reply(db_session, meeting_id=summoned.id, person_id=person_id)
         assert refusal.value.code == "reply.moved"
@@ -136,7 +136,7 @@ class TestAsking:
     def test_a_new_hour_keeps_the_answers(self, db_session, world, summoned, say):
         say(world.chair, REMOTE)
         edit_meeting(db_session, world, summoned, ends_at=time(16))
-        make.send_summons(db_session, world, summoned, reply_link=link_of)
+        make.send_summons(db_session, world, summoned, reply_link=build_link)
 
         row = get_reply(db_session, meeting_id=summoned.id, person_id=world.chair.person_id)
         assert row.answer is REMOTE
@@ -178,7 +178,7 @@ class TestSubstitutes:
         )
         assert "Kent Arvidsson kan inte komma till styrelsens sammanträde" in request_email.body
         token = replying.build_reply_key(summoned.id, substitute.person_id, summoned.held_on)
-        assert link_of(token) in request_email.body
+        assert build_link(token) in request_email.body
         assert "Hans Jonsered har tillfrågats om att tjänstgöra för dig." in confirmation_email.body
 
     def test_the_same_answer_twice_mails_nobody_again(self, world, say, outbox):
@@ -258,7 +258,7 @@ class TestSubstitutes:
 
     def test_emails_have_no_links_without_a_url_builder(self, world, say, outbox):
         before = len(outbox())
-        say(world.board_users[2], NO, link_of=None)
+        say(world.board_users[2], NO, build_link=None)
 
         assert len(outbox()) == before + 2
         assert "Svara här" not in outbox()[before].body
@@ -293,7 +293,7 @@ def test_two_members_declining_concurrently_get_a_substitute_each(
                 meeting=queries.get_meeting(thread_session, row.meeting_id),
                 person_id=row.person_id,
                 answer=NO,
-                link_of=link_of,
+                build_link=build_link,
             )
 
     threads = [threading.Thread(target=say_no, args=(user,)) for user in regulars]

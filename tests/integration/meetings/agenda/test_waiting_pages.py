@@ -47,7 +47,9 @@ class TestQueue:
     def test_a_tabled_matter_comes_back_by_itself_and_is_taken_up(
         self, office, db_session, meeting, queue
     ):
-        matter = queue("Ny konstskola", not_before=date(2017, 2, 24), told="§ 63, 20 januari 2017")
+        matter = queue(
+            "Ny konstskola", not_before=date(2017, 2, 24), source_label="§ 63, 20 januari 2017"
+        )
 
         page = office.get(f"{DAY}/dagordning")
         assert "Bordlagt till den 24 februari 2017 · § 63, 20 januari 2017" in page.words
@@ -100,7 +102,7 @@ class TestQueue:
                 f"Beslut {number}",
                 WaitingReason.NOTIFICATION,
                 kind=ItemKind.NOTIFICATION,
-                told=f"DB {number}/2017" if number == 1 else "",
+                source_label=f"DB {number}/2017" if number == 1 else "",
             )
             office.post(f"{DAY}/dagordning/vantar", data={"do": f"take:{matter.id}"})
 

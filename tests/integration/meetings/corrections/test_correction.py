@@ -47,7 +47,7 @@ def prepare_correction(session, world, meeting, correction=CORRECTION):
         actor=chair(world),
         meeting=meeting,
         number=get_paragraph_number(session, meeting),
-        wanted=correction,
+        request=correction,
     )
 
 
@@ -58,9 +58,9 @@ def sign_correction(session, world, meeting, correction=CORRECTION, **values):
             "actor": chair(world),
             "meeting": meeting,
             "number": get_paragraph_number(session, meeting),
-            "wanted": correction,
+            "request": correction,
             "sha256": prepare_correction(session, world, meeting, correction).sha256,
-            "strong": build_signing_credentials(session, world.chair, PASSWORD),
+            "credentials": build_signing_credentials(session, world.chair, PASSWORD),
             **values,
         },
     )
@@ -149,12 +149,12 @@ def test_rule_unl_director_signs_a_correction_as_director(db_session, world):
     actor = world.actor(world.director, Role.DIRECTOR)
     number = get_paragraph_number(db_session, meeting)
     draft = services.prepare_correction(
-        db_session, actor=actor, meeting=meeting, number=number, wanted=CORRECTION
+        db_session, actor=actor, meeting=meeting, number=number, request=CORRECTION
     )
 
     assert draft.context["underskrift"]["roll"] == "förbundschef"
     again = services.prepare_correction(
-        db_session, actor=actor, meeting=meeting, number=number, wanted=CORRECTION
+        db_session, actor=actor, meeting=meeting, number=number, request=CORRECTION
     )
     assert again.sha256 == draft.sha256  # what is shown is what is signed
 
@@ -228,7 +228,7 @@ def test_rule_unl_a_rattelse_needs_strong_login(db_session, world):
     wrong = {**build_signing_credentials(db_session, world.chair, PASSWORD), "password": "fel"}
 
     with pytest.raises(DomainError) as refusal:
-        sign_correction(db_session, world, meeting, strong=wrong)
+        sign_correction(db_session, world, meeting, credentials=wrong)
 
     assert refusal.value.code == "accounts.wrong_password"
     assert queries.list_meeting_corrections(db_session, meeting.id) == []
@@ -311,7 +311,7 @@ def test_rule_unl_second_of_two_concurrent_corrections_is_refused(app, db_sessio
     for user in people:
         actor = world.actor(user, Role.DIRECTOR)
         draft = services.prepare_correction(
-            db_session, actor=actor, meeting=meeting, number=number, wanted=CORRECTION
+            db_session, actor=actor, meeting=meeting, number=number, request=CORRECTION
         )
         attempts.append(
             (actor, draft.sha256, build_signing_credentials(db_session, user, PASSWORD))
@@ -329,9 +329,9 @@ def test_rule_unl_second_of_two_concurrent_corrections_is_refused(app, db_sessio
                         actor=actor,
                         meeting=thread_session.get_one(Meeting, meeting_id),
                         number=number,
-                        wanted=CORRECTION,
+                        request=CORRECTION,
                         sha256=sha256,
-                        strong=proof,
+                        credentials=proof,
                     )
             except DomainError as error:
                 codes.append(error.code)

@@ -90,7 +90,7 @@ def test_the_link_and_a_password_sign_nothing_without_the_right_code(
 
     assert refused.status_code == 422
     assert get_signature(db_session, chair_id) is None
-    user_id = accounts.person(db_session, chair_id).user_id
+    user_id = accounts.get_person(db_session, chair_id).user_id
     assert not accounts.has_second_factor(db_session, user_id)
     db_session.commit()
     assert sign(client, page).status_code == 200  # the key that was scanned still holds
@@ -108,7 +108,7 @@ def test_an_older_login_is_asked_for_the_password(db_session, client, clock, cha
 
 def test_a_new_app_cannot_replace_a_second_factor(db_session, client, chair_id, newest_link):
     page = choose_password(client, newest_link(chair_id))
-    enrol(db_session, accounts.person(db_session, chair_id).user_id)
+    enrol(db_session, accounts.get_person(db_session, chair_id).user_id)
 
     assert sign(client, page).status_code == 422
     assert get_signature(db_session, chair_id) is None
@@ -127,7 +127,7 @@ def test_an_old_link_leads_only_to_the_login(db_session, world, new_client, chai
     # Nor after the login has been closed and opened again, when it has no password.
     office = cycle.office(world)
     account_services.close_user(db_session, actor=office, person_id=chair_id)
-    email = accounts.person(db_session, chair_id).email
+    email = accounts.get_person(db_session, chair_id).email
     account_services.invite(db_session, actor=office, person_id=chair_id, email=email)
     assert choose_password(new_client(), link).status_code == 410
 

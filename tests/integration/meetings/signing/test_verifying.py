@@ -31,7 +31,7 @@ def list_findings(session):
 def test_when_nothing_is_changed_nothing_is_found(db_session, world):
     cycle.create_attested_minutes(db_session, world)
 
-    checked = [check.what for check in returned.verify_signed_files(db_session)]
+    checked = [check.scope for check in returned.verify_signed_files(db_session)]
 
     assert checked == [
         "1 låsta filer som har justerats",

@@ -175,7 +175,7 @@ def test_rule_f18_the_plans_paragraph_adopts_the_budget_that_it_printed(
     row = drafting.create_draft(db_session, actor=director, year=2018)
     amounts = {BudgetItem(STATE): (100_000_000,) * 3}
     version = drafting.lock_budget_year(db_session, 2018).version_id
-    drafting.save_draft(db_session, actor=director, row=row, version=version, amounts=amounts)
+    drafting.save_draft(db_session, actor=director, budget=row, version=version, amounts=amounts)
     document = make.create_written_document(db_session, world, PaperKind.PLAN, 2018)
     kwargs = {"actor": director, "document_id": document.id}
     adopting.freeze_document(db_session, **kwargs)

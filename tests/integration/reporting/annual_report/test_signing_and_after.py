@@ -168,7 +168,7 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     db_session.expire_all()
     waiting = notifications.list_awaited(db_session, TODAY)
     assert [reminder.who for reminder in waiting] == [member.name for member in world.members[1:]]
-    assert "har inte fått ert beslut" in waiting[0].letter(TODAY).email.text
+    assert "har inte fått ert beslut" in waiting[0].build_email(TODAY).email.text
     assert (
         refusal(
             audits.register_audit_report,
@@ -407,7 +407,7 @@ def test_a_withdrawn_document_is_published_only_from_a_later_page(office, db_ses
 
 def test_only_signer_is_notified_of_paper_signature(db_session, world, outbox):
     document = make.create_adopted_report(db_session, world)
-    signer = accounts.person(
+    signer = accounts.get_person(
         db_session, queries.list_awaited_signers(db_session, document)[0].person_id
     )
     before = len(outbox())

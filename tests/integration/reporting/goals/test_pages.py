@@ -247,7 +247,7 @@ def import_books(session, office):
 
 def adopt_budget(session, office):
     row = services.create_draft(session, actor=office, year=2016)
-    which = {"actor": office, "row": row}
+    which = {"actor": office, "budget": row}
     year = services.lock_budget_year(session, 2016)
     services.save_draft(
         session, amounts={BudgetItem("rent"): (80_000, 0, 0)}, version=year.version_id, **which

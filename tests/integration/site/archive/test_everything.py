@@ -40,16 +40,16 @@ def correct_paragraph(session, world, meeting):
     chair = world.actor(world.chair, Role.CHAIR)
     number = immediately.get_case_paragraph(session, meeting).number
     prepared = corrections.prepare_correction(
-        session, actor=chair, meeting=meeting, number=number, wanted=CORRECTION
+        session, actor=chair, meeting=meeting, number=number, request=CORRECTION
     )
     return corrections.sign_correction(
         session,
         actor=chair,
         meeting=meeting,
         number=number,
-        wanted=CORRECTION,
+        request=CORRECTION,
         sha256=prepared.sha256,
-        strong=build_signing_credentials(session, world.chair, PASSWORD),
+        credentials=build_signing_credentials(session, world.chair, PASSWORD),
     )
 
 

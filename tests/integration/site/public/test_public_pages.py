@@ -181,11 +181,13 @@ def test_a_line_says_that_its_paragraph_is_corrected(
         "actor": world.actor(world.chair, Role.CHAIR),
         "meeting": meeting,
         "number": int(granted.paragraph_label.removeprefix("§ ")),
-        "wanted": correction,
+        "request": correction,
     }
     sha256 = corrections.prepare_correction(db_session, **correction_args).sha256
     credentials = build_signing_credentials(db_session, world.chair, PASSWORD)
-    corrections.sign_correction(db_session, **correction_args, sha256=sha256, strong=credentials)
+    corrections.sign_correction(
+        db_session, **correction_args, sha256=sha256, credentials=credentials
+    )
     publish()
 
     assert client.get("/beslut").words.count("Paragrafen har rättats") == 1

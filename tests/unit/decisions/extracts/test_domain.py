@@ -11,9 +11,9 @@ from app.decisions.extracts.domain import (
     WAITING,
     Contact,
     DecidedParagraph,
+    DeliveryFacts,
     DeliveryMethod,
     DeliveryState,
-    Sent,
     Suggestion,
     derive_state,
     is_applicant,
@@ -78,12 +78,15 @@ def test_a_line_means_the_applicant_by_the_word_or_the_name(line, organisation, 
     ("sent", "expected"),
     [
         (None, DeliveryState.OPEN),
-        (Sent(DeliveryMethod.MAIL), DeliveryState.QUEUED),
-        (Sent(DeliveryMethod.MAIL, last_error="450"), DeliveryState.RETRYING),
-        (Sent(DeliveryMethod.MAIL, failed_at=NOON, last_error="550"), DeliveryState.FAILED),
-        (Sent(DeliveryMethod.MAIL, sent_at=NOON), DeliveryState.SENT),
-        (Sent(DeliveryMethod.LETTER), DeliveryState.PRINTED),
-        (Sent(DeliveryMethod.LETTER, posted_on=date(2016, 11, 21)), DeliveryState.POSTED),
+        (DeliveryFacts(DeliveryMethod.MAIL), DeliveryState.QUEUED),
+        (DeliveryFacts(DeliveryMethod.MAIL, last_error="450"), DeliveryState.RETRYING),
+        (
+            DeliveryFacts(DeliveryMethod.MAIL, failed_at=NOON, last_error="550"),
+            DeliveryState.FAILED,
+        ),
+        (DeliveryFacts(DeliveryMethod.MAIL, sent_at=NOON), DeliveryState.SENT),
+        (DeliveryFacts(DeliveryMethod.LETTER), DeliveryState.PRINTED),
+        (DeliveryFacts(DeliveryMethod.LETTER, posted_on=date(2016, 11, 21)), DeliveryState.POSTED),
     ],
 )
 def test_delivery_state_is_derived_from_the_delivery_facts(sent, expected) -> None:
@@ -93,7 +96,7 @@ def test_delivery_state_is_derived_from_the_delivery_facts(sent, expected) -> No
 def test_what_is_not_needed_or_comes_by_a_decision_letter_is_not_waited_for() -> None:
     assert derive_state(None, not_needed="Har fått det.") is DeliveryState.NOT_NEEDED
     assert derive_state(None, by_letter=True) is DeliveryState.DECISION_LETTER
-    assert derive_state(Sent(DeliveryMethod.MAIL), by_letter=True) is DeliveryState.QUEUED
+    assert derive_state(DeliveryFacts(DeliveryMethod.MAIL), by_letter=True) is DeliveryState.QUEUED
     assert {
         DeliveryState.NOT_NEEDED,
         DeliveryState.DECISION_LETTER,

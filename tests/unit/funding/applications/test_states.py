@@ -196,7 +196,7 @@ def test_what_a_collaborator_may_do_follows_from_the_part(part, writes, sends):
 
 @pytest.mark.parametrize("state", list(S))
 def test_a_completion_opens_only_the_pages_that_were_asked_about(state):
-    facts = Access(1, state, completion_open=True, asked=frozenset({"budget"}))
+    facts = Access(1, state, completion_open=True, pages_to_complete=frozenset({"budget"}))
     pending = {S.SUBMITTED, S.REGISTERED, S.IN_PREPARATION, S.READY_FOR_BOARD}
     assert facts.can_edit_page("budget") is (state in {S.DRAFT, *pending})
     assert facts.can_edit_page("goals") is (state is S.DRAFT)

@@ -12,7 +12,7 @@ from app.funding.applications.domain.differences import format_answers
 from app.funding.applications.domain.tailoring import (
     FILES,
     CustomQuestion,
-    Start,
+    FormPreset,
     TailoredForm,
     build_preset_form,
     deserialize_form,
@@ -58,7 +58,7 @@ def test_ages_and_genders_are_asked_where_there_are_participants(form, direction
     assert ("70" in list_answer_texts(form, content)) is is_asked
 
 
-@pytest.mark.parametrize("start", Start)
+@pytest.mark.parametrize("start", FormPreset)
 def test_a_ready_form_asks_what_is_needed_and_survives_being_saved_as_shown(start):
     form = build_preset_form(start)
     asked_fields = {(page.key, field.name) for page in list_sections(form) for field in page.fields}
@@ -82,7 +82,9 @@ def test_only_required_attachments_are_missed():
         CustomQuestion("Avtal"),
         CustomQuestion("Bild", required=False),
     ]
-    form = replace(TailoredForm(), own=tuple((FILES, attachment) for attachment in attachments))
+    form = replace(
+        TailoredForm(), custom_questions=tuple((FILES, attachment) for attachment in attachments)
+    )
     assert list_missing_attachments(form, ["Avtal"]) == attachments[:1]
 
 

@@ -10,7 +10,7 @@ import pytest
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.domain.tailoring import TailoredForm
 from app.funding.applying.domain.completions import (
-    Letter,
+    CompletionEmail,
     map_section_titles,
     suggest_due_date,
     validate_request,
@@ -105,7 +105,9 @@ def test_two_weeks_are_suggested_past_days_off(today, day):
 
 
 class TestMails:
-    letter = Letter(DUE, [("Budget", "Lokaler saknas."), ("Bilagor", "Intyget.")], "Ring.", "LÄNK")
+    letter = CompletionEmail(
+        DUE, [("Budget", "Lokaler saknas."), ("Bilagor", "Intyget.")], "Ring.", "LÄNK"
+    )
 
     def render_request(self, request):
         application = SimpleNamespace(name="Språket", moved_in=False)
@@ -125,7 +127,9 @@ class TestMails:
         assert "LÄNK" in text
 
     def test_a_request_without_a_message_leaves_no_hole(self):
-        text = self.render_request(Letter(DUE, [("Budget", "Lokaler saknas.")], "", "LÄNK"))
+        text = self.render_request(
+            CompletionEmail(DUE, [("Budget", "Lokaler saknas.")], "", "LÄNK")
+        )
         assert "\n\n\n" not in text
 
     @pytest.mark.parametrize(

@@ -15,7 +15,7 @@ from app.kernel.core.errors import DomainError
 from tests.factories import office_xml as xml
 
 METHOD = CustomQuestion("Metod", FieldType.CHOICE, choices=("Metod X", "Metod Y", "Annan"))
-PAGES = list_printed_pages(TailoredForm(own=((MORE, METHOD),)), [])
+PAGES = list_printed_pages(TailoredForm(custom_questions=((MORE, METHOD),)), [])
 COSTS = ["Slag", "Vad kostnaden är (valfritt)", "Betalas av", "År eller fas", "Belopp i kronor"]
 BLANK = [[["Logotyp", "Vi"]], *(page.title for page in PAGES), [["Metod\nVälj ett.", ""]]]
 YEARS = ["År", "Belopp i kronor"]
@@ -163,7 +163,7 @@ def test_a_number_picks_an_alternative_whole_or_not_at_all(typed, chosen, listed
     size = CustomQuestion(
         "Antal", FieldType.CHOICE, choices=("Färre än 10", "10–49", "50 eller fler")
     )
-    pages = list_printed_pages(TailoredForm(own=((MORE, size),)), [])
+    pages = list_printed_pages(TailoredForm(custom_questions=((MORE, size),)), [])
 
     brought = parse_filled_form(pages, ["Fler frågor", [["Antal", typed]]], blank=[], before={})
 

@@ -10,8 +10,8 @@ from app.kernel.text.table_writer import Ore
 
 def test_calls_share_a_column_and_answers_keep_their_type():
     rent, start = CustomQuestion("Hyra", FieldType.MONEY), CustomQuestion("Start", FieldType.DAY)
-    first = TailoredForm(own=((MORE, rent), (FILES, CustomQuestion("Stadgar"))))
-    second = TailoredForm(own=((MORE, start), (MORE, rent)))
+    first = TailoredForm(custom_questions=((MORE, rent), (FILES, CustomQuestion("Stadgar"))))
+    second = TailoredForm(custom_questions=((MORE, start), (MORE, rent)))
     submitted = {
         1: (first, {MORE: {rent.name: 0}}),
         3: (second, {MORE: {start.name: "2027-01-04", rent.name: 500_00}}),

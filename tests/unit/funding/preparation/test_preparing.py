@@ -135,10 +135,10 @@ ANY_VOICE = st.one_of(
 def test_nobody_is_counted_twice_and_agreement_needs_everybody(voices):
     counted = tally_opinions(voices)
 
-    assert counted.asked + counted.recused == len(voices)
-    assert counted.answered <= counted.asked
+    assert counted.expected + counted.recused == len(voices)
+    assert counted.answered <= counted.expected
     if counted.unity is Unity.AGREED:
-        assert counted.answered == counted.asked > 0
+        assert counted.answered == counted.expected > 0
 
 
 @pytest.mark.parametrize(
@@ -222,11 +222,11 @@ def test_a_last_day_until_the_groups_meeting_is_taken(due_on):
     ],
 )
 def test_rule_prep_others_opinions_are_seen_after_ones_own(unbound, own_states, others_open, sees):
-    assert can_see_opinions(unbound=unbound, own=own_states, others_open=others_open) is sees
+    assert can_see_opinions(unbound=unbound, own_states=own_states, others_open=others_open) is sees
 
 
 def test_rule_k12_who_is_recused_sees_them_when_the_matter_is_decided():
-    kwargs = {"unbound": False, "own": [OpinionState.RECUSED], "others_open": False}
+    kwargs = {"unbound": False, "own_states": [OpinionState.RECUSED], "others_open": False}
 
     assert not can_see_opinions(**kwargs)
     assert can_see_opinions(**kwargs, decided=True)

@@ -48,11 +48,11 @@ class Stamp(SampleBase):
 
 LETTER = Format(
     name="letter",
-    what="brevet",
+    noun="brevet",
     title="Letter",
     about="",
     key="letter",
-    root=FilePart(model=Letter, left={"secret": Omitted("stays here")}),
+    root=FilePart(model=Letter, omitted={"secret": Omitted("stays here")}),
     parts={"copies": FilePart(model=Copy, parent="letter_id")},
     links={},
     lists=(),
@@ -158,7 +158,7 @@ def test_import_error_gives_the_json_path(session, changes, expected_error):
 
 def test_a_column_that_the_file_cannot_name_is_no_silent_loss():
     stamps = Format(
-        name="stamp", what="", title="", about="", key="stamp", root=FilePart(model=Stamp),
+        name="stamp", noun="", title="", about="", key="stamp", root=FilePart(model=Stamp),
         parts={},
         links={}, lists=(),
     )  # fmt: skip

@@ -88,7 +88,7 @@ class TestShift:
         ]
 
         assert compute_substitute_changes(people) == SubstituteChanges(
-            asked=((12, 1),), released=((11, 1),)
+            called_in=((12, 1),), released=((11, 1),)
         )
 
     def test_a_regular_who_comes_after_all_releases_the_substitute(self):
@@ -100,13 +100,13 @@ class TestShift:
         people = [regular(1, 7, YES), regular(2, 7, NO), substitute(11, 7, serves_for=1)]
 
         assert compute_substitute_changes(people) == SubstituteChanges(
-            asked=((11, 2),), released=((11, 1),)
+            called_in=((11, 2),), released=((11, 1),)
         )
 
     def test_with_nobody_left_the_regular_is_unserved(self):
         assert compute_substitute_changes(
             [regular(1, 7, NO), regular(2, 7, NO), substitute(11, 7)]
-        ) == SubstituteChanges(asked=((11, 1),), unserved=(2,))
+        ) == SubstituteChanges(called_in=((11, 1),), unserved=(2,))
 
     def test_somebody_whose_regular_is_no_longer_called_is_released(self):
         assert compute_substitute_changes([substitute(11, 7, serves_for=1)]) == SubstituteChanges(
@@ -147,7 +147,7 @@ def bodies(draw):
 def apply_shift(people, changes):
     serves_for_by_id = {person.person_id: person.serves_for for person in people}
     serves_for_by_id.update({person_id: None for person_id, _ in changes.released})
-    serves_for_by_id.update(dict(changes.asked))
+    serves_for_by_id.update(dict(changes.called_in))
     return [replace(person, serves_for=serves_for_by_id[person.person_id]) for person in people]
 
 
@@ -170,7 +170,7 @@ def test_rule_sub_after_the_shift_everybody_away_has_a_substitute_or_none_is_lef
 def test_the_same_answers_never_ask_or_release_anybody_twice(people):
     again = compute_substitute_changes(apply_shift(people, compute_substitute_changes(people)))
 
-    assert (again.asked, again.released) == ((), ())
+    assert (again.called_in, again.released) == ((), ())
 
 
 @given(bodies(), st.integers(0, 12))

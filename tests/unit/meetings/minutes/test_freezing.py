@@ -126,7 +126,7 @@ def test_rule_k6_the_closing_time_and_at_least_one_paragraph_are_demanded():
 
 
 def test_rule_num_earlier_minutes_that_are_not_frozen_are_pointed_out():
-    (problem,) = check_earlier_meetings([Unfinished(date(2016, 9, 8), held=True)])
+    (problem,) = check_earlier_meetings([Unfinished(date(2016, 9, 8), was_held=True)])
 
     assert (problem.weight, problem.held_on) == (Severity.WARNING, date(2016, 9, 8))
     assert problem.sentence == (
@@ -136,7 +136,7 @@ def test_rule_num_earlier_minutes_that_are_not_frozen_are_pointed_out():
 
 
 def test_an_earlier_meeting_that_was_never_held_is_to_be_cancelled_or_held():
-    (problem,) = check_earlier_meetings([Unfinished(date(2017, 1, 29), held=False)])
+    (problem,) = check_earlier_meetings([Unfinished(date(2017, 1, 29), was_held=False)])
 
     assert (problem.weight, problem.place) == (Severity.WARNING, FixLocation.MEETING)
     assert problem.sentence.startswith(

@@ -90,7 +90,7 @@ def test_rule_k3_each_question_has_its_standard_words(sides, wording, findings):
 
     assert question in list_questions(paragraph)
     assert word_question(facts, paragraph, question) == wording
-    assert [word_option(facts, paragraph, question, s).found for s in question.sides] == findings
+    assert [word_option(facts, paragraph, question, s).finding for s in question.sides] == findings
 
 
 def test_motions_of_the_same_mover_are_distinguished_by_their_text():

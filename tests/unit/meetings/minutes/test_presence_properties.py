@@ -19,9 +19,9 @@ from app.meetings.minutes.domain.presence import (
     Change,
     Presence,
     PresenceTable,
+    has_recusal,
     list_available_substitutes,
     list_returned_to_service,
-    recused,
     was_ruled_not_recused,
 )
 from app.meetings.minutes.domain.roster import (
@@ -185,7 +185,7 @@ def test_rule_k12_recused_member_is_unlisted_and_a_rejected_recusal_changes_noth
         lists = build_roster_at(facts, place)
         printed = [e.person.id for e in (*lists.deciding, *lists.not_serving, *lists.others)]
         for attendee in facts.attendees:
-            if recused(attendee, place):
+            if has_recusal(attendee, place):
                 assert not was_ruled_not_recused(attendee, place)
                 assert table.presence_of(attendee, place) is Presence.AWAY
                 assert attendee.id not in printed
@@ -249,7 +249,7 @@ def test_rule_att_everybody_signs_once_what_they_led_or_wrote_and_never_where_re
         participant = next(p for p in facts.attendees if p.person_id == signer.person_id)
         duty_places = [p for p in ALL_PLACES if participant in (table.chair(p), table.secretary(p))]
         places = ALL_PLACES if signer.role is SignerRole.ATTESTER else duty_places
-        expected = [place for place in places if not recused(participant, place)]
+        expected = [place for place in places if not has_recusal(participant, place)]
         whole = len(expected) == PLACES
         assert format_signed_spans(facts, signer) == ("" if whole else facts.spans(expected))
     signed = {participant.person_id for participant in all_signers}
@@ -305,6 +305,6 @@ def test_every_attendance_change_and_problem_has_a_text(facts: MinutesFacts) -> 
     for attendee in list_returned_to_service(table):
         served = [place for place, _ in table.places_served(attendee)]
         assert any(
-            table.presence_of(attendee, place) is Presence.AWAY and not recused(attendee, place)
+            table.presence_of(attendee, place) is Presence.AWAY and not has_recusal(attendee, place)
             for place in range(served[0], served[-1])
         )

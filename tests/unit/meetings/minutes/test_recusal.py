@@ -11,7 +11,7 @@ from app.meetings.minutes.domain.presence import (
     Attendee,
     Change,
     Presence,
-    recused,
+    has_recusal,
     was_ruled_not_recused,
 )
 from app.meetings.minutes.domain.roster import (
@@ -97,7 +97,7 @@ def test_rule_k12_member_found_not_recused_keeps_seat_vote_and_signature(
     facts = minutes(board(goran))
     table = facts.table
     assert list_recusal_notes(goran) == [f"{begins} Styrelsen finner att jäv inte föreligger."]
-    assert not recused(goran, 8)
+    assert not has_recusal(goran, 8)
     assert was_ruled_not_recused(goran, 8)
     assert not was_ruled_not_recused(goran, 9)
     assert table.presence_of(goran, 8) is Presence.WHOLE
@@ -107,7 +107,7 @@ def test_rule_k12_member_found_not_recused_keeps_seat_vote_and_signature(
 
 def test_rule_k12_a_later_recusal_at_the_same_paragraph_is_what_counts() -> None:
     goran = person(GORAN, recusal(ruling=Ruling.NOT_RECUSED), recusal())
-    assert recused(goran, 8)
+    assert has_recusal(goran, 8)
     assert not was_ruled_not_recused(goran, 8)
 
 

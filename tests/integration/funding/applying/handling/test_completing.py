@@ -64,7 +64,7 @@ class TestRequest:
         ask(application)
         access = queries.load_access(db_session, application)
         assert access.completion_open
-        assert access.asked == {"target_group", "budget"}
+        assert access.pages_to_complete == {"target_group", "budget"}
         assert [key for key in ("budget", "goals") if access.can_edit_page(key)] == ["budget"]
 
     def test_only_one_request_can_be_open(self, make, ask):

@@ -199,7 +199,7 @@ def combined(*makers):
 
 def list_findings(session):
     meeting = session.scalar(select(Meeting).filter_by(state=MeetingState.POSTED))
-    findings = public_minutes.load_masking_review(session, meeting.id).found
+    findings = public_minutes.load_masking_review(session, meeting.id).findings
     return [{"day": meeting.held_on, "mark": hash_finding_key(finding.key)} for finding in findings]
 
 
