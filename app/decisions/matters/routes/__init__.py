@@ -105,7 +105,7 @@ def ruling(case_id: int, record_id: int) -> ViewResponse:
         ],
         waiting=unconfirmed,
         stated=stated,
-        obstacle=_find_obstacle(matter, signed),
+        obstacle=stating.describe_obstacle(matter, signed),
         may_state=actor.may(STATE_RULING),
         may_confirm=unconfirmed
         and actor.may(CONFIRM_RULING)
@@ -133,14 +133,6 @@ def _state_ruling_from_form(
     stating.state_ruling(
         session, actor=actor, case_id=signed.case_id, record_id=signed.record_id, ruling=stated
     )
-
-
-def _find_obstacle(matter: Matter, signed: DecisionRecorded) -> str:
-    try:
-        stating.check_open(matter, signed)
-    except DomainError as error:
-        return format_error(error)
-    return ""
 
 
 @pages.post("/<int:record_id>/bekrafta")

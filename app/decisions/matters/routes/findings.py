@@ -14,9 +14,9 @@ from app.decisions.matters.models import DecisionFinding
 from app.decisions.matters.queries import findings as queries
 from app.decisions.matters.queries import list_signed
 from app.decisions.matters.services import audit, stating
-from app.decisions.matters.services.matter import Matter, find_matter
+from app.decisions.matters.services.matter import find_matter
 from app.kernel.core.actor import Actor
-from app.kernel.core.errors import DomainError, NotFound, format_error
+from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Task
 from app.kernel.database import db
 from app.kernel.http.authz import requires
@@ -93,7 +93,7 @@ def review(key: str) -> ViewResponse:
         paragraph_url=paragraph
         and _build_url(session, paragraph.meeting_id, paragraph.number, signed),
         effect=next(iter(paragraph_effects or effects), None),
-        obstacle=_find_obstacle(matter, signed) if matter and signed else "",
+        obstacle=stating.describe_obstacle(matter, signed) if matter and signed else "",
         assignments=assignments.list_for_paragraph(session, paragraph.id) if paragraph else [],
     )
 
@@ -106,14 +106,6 @@ def _build_url(
         return url_for("minutes.immediate", day=meeting.day, number=number)
     place = label_to_anchor(signed.paragraph_label) if signed else None
     return url_for("minutes.read", day=meeting.day, _anchor=place)
-
-
-def _find_obstacle(matter: Matter, signed: DecisionRecorded) -> str:
-    try:
-        stating.check_open(matter, signed)
-    except DomainError as error:
-        return format_error(error)
-    return ""
 
 
 def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:

@@ -11,7 +11,7 @@ from app.decisions.matters.models import SignedRuling
 from app.decisions.matters.services import lifecycle
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.actor import Actor
-from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db
 from app.meetings.minutes import services as minutes
 
@@ -44,6 +44,15 @@ def check_open(matter: Matter, signed: DecisionRecorded) -> None:
     is_applied = any(row.record_id == signed.record_id for row in applied)
     if not signed.text_only and (is_applied or signed.ruling is None):
         raise DomainError("matter.signed_with_ruling")
+
+
+def describe_obstacle(matter: Matter, signed: DecisionRecorded) -> str:
+    """Return the error message of ``check_open``, or an empty string if it passes."""
+    try:
+        check_open(matter, signed)
+    except DomainError as error:
+        return format_error(error)
+    return ""
 
 
 def _check_stated_ruling(

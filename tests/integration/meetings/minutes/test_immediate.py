@@ -7,7 +7,6 @@ from datetime import date, time
 
 import pytest
 from sqlalchemy import select, update
-from sqlalchemy.exc import DBAPIError
 
 from app.association.register.models import Record
 from app.documents.files import services as files
@@ -20,7 +19,7 @@ from app.meetings.minutes.domain.immediate import immediate_problems, list_parag
 from app.meetings.minutes.domain.terms import Outcome, RecusalGround, SignerRole
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import frozen
-from app.meetings.minutes.services import changes, freezing, outcomes, writing
+from app.meetings.minutes.services import changes, freezing, outcomes
 from app.meetings.minutes.services.session import open_meeting, set_duties
 from tests.factories import cycle, immediately
 
@@ -35,30 +34,6 @@ def list_record_texts(session, prefix):
         for text in session.scalars(select(Record.content).order_by(Record.id))
         if text.startswith(prefix)
     ]
-
-
-def is_refused(session, statement) -> bool:
-    """Return whether the database refuses a statement that bypasses the services."""
-    savepoint = session.begin_nested()
-    try:
-        session.execute(statement)
-        session.flush()
-    except DBAPIError:
-        savepoint.rollback()
-        return True
-    savepoint.rollback()
-    return False
-
-
-def change_heading(session, meeting, paragraph):
-    writing.save_paragraph(
-        session,
-        actor=None,
-        meeting=meeting,
-        paragraph_id=paragraph.id,
-        version=paragraph.version,
-        heading="En annan rubrik",
-    )
 
 
 def test_rule_imm_one_paragraph_is_frozen_by_itself_with_its_own_signers(db_session, world):

@@ -6,17 +6,16 @@ import threading
 from datetime import time
 
 import pytest
-from sqlalchemy import select, update
+from sqlalchemy import update
 from sqlalchemy.exc import DBAPIError
 
 from app.association.accounts import services as accounts
-from app.association.register.models import Record
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.meetings.minutes import queries, services
 from app.meetings.minutes.domain.facts import ActKind
-from app.meetings.minutes.domain.terms import ChangeKind, MotionKind, Outcome, RecusalGround
+from app.meetings.minutes.domain.terms import ChangeKind, Outcome, RecusalGround
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 from app.meetings.minutes.services import changes, deliberating, freezing, outcomes, writing
 from app.meetings.minutes.services.session import adjourn
@@ -25,14 +24,6 @@ from tests.factories import cycle, immediately
 
 def map_attendance_ids_by_person(session, meeting):
     return {p.person_id: p.id for p in cycle.load_minutes_facts(session, meeting).attendees}
-
-
-def list_record_texts(session, prefix):
-    return [
-        text
-        for text in session.scalars(select(Record.content).order_by(Record.id))
-        if text.startswith(prefix)
-    ]
 
 
 def is_refused(session, statement) -> bool:
@@ -56,18 +47,6 @@ def change_heading(session, meeting, paragraph):
         paragraph_id=paragraph.id,
         version=paragraph.version,
         heading="En annan rubrik",
-    )
-
-
-def save_rejection_motion(session, meeting, paragraph):
-    deliberating.save_motion(
-        session,
-        actor=None,
-        meeting=meeting,
-        paragraph_id=paragraph.id,
-        kind=MotionKind.REJECTION,
-        mover_ids=[],
-        text="",
     )
 
 
