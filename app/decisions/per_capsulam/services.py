@@ -88,7 +88,7 @@ def create_question(
 def edit_question(
     session: Session, *, actor: Actor, decision_id: int, facts: QuestionFacts
 ) -> None:
-    """Change a draft; raises DomainError when it is sent, or as :func:`prepare`."""
+    """Change a draft; raises DomainError when it is sent, or as :func:`create_question`."""
     question = _lock_draft(session, decision_id)
     _apply_facts(session, question, facts)
     _record_audit(session, actor, question, "edited", "ändrade frågan")

@@ -202,7 +202,7 @@ def mask_by_hand(
 
     Raises:
         DomainError: ``disclosure.not_attested``; on ``text`` when it does not stand there, on
-            ``provision`` when what is secret lacks one, and what :func:`check_words` raises.
+            ``provision`` when what is secret lacks one, and what :func:`check_no_leak` raises.
     """
     review = _lock_and_load_review(session, meeting_id)
     passages = masking.find_occurrences(review.data, place=place, part=part, text=text)

@@ -114,7 +114,7 @@ def prepare_correction(
     """Validate and render a rättelse as it would be signed now; nothing is stored.
 
     Raises:
-        DomainError: what :func:`attested_paragraph` and :func:`domain.validate_text_correction`
+        DomainError: what :func:`get_attested_paragraph` and :func:`domain.validate_text_correction`
             raise;
             ``correction.recused``.
     """
@@ -165,7 +165,7 @@ def sign_correction(
     for :func:`confirm_strongly`.
 
     Raises:
-        DomainError: what :func:`prepare` and :func:`confirm_strongly` raise;
+        DomainError: what :func:`prepare_correction` and :func:`confirm_strongly` raise;
             ``correction.changed`` when the bytes became others.
     """
     # so that two corrections cannot get the same number

@@ -133,7 +133,7 @@ def finish_login(
     """Open the session that waited for a second factor: a code, a recovery code or a passkey.
 
     Raises:
-        DomainError: ``accounts.pending_lapsed``; what :func:`second_factor` raises.
+        DomainError: ``accounts.pending_lapsed``; what :func:`verify_second_factor` raises.
     """
     pending_login = get_pending_login(session, token)
     user = pending_login.user

@@ -254,7 +254,7 @@ def confirm_strongly(
     :func:`begin_assertion` with ``Purpose.SIGN`` and the same ``bound_to``, the SHA-256 in hex of
     what is signed; it goes before ``code``. A recovery code signs nothing. Returns
     "password_totp" or "password_passkey", and after it what others have done to the login of late:
-    :func:`assurance_words` tells it.
+    :func:`describe_assurance` tells it.
 
     An e-ID takes the place of both, in two requests. The first has ``eid_choice``, and sends the
     signer away to confirm ``statement``. The second has ``eid_reference``, and returns "eid".

@@ -174,7 +174,7 @@ def request_full_application(
     Every page of ``form`` is requested as a completion.
 
     Raises:
-        DomainError: ``completion.no_idea``, and what :func:`request` says no to.
+        DomainError: ``completion.no_idea``, and what :func:`request_completion` says no to.
     """
     application = application_queries.get_application_for_update(session, application_id)
     if application.form.start is not tailoring.FormPreset.IDEA:

@@ -155,7 +155,8 @@ def assign_to_meeting(
     """Take up a registered application at a group's meeting, without asking for opinions.
 
     Raises:
-        DomainError: ``transition.not_allowed`` when a group already has it; as :func:`assign`.
+        DomainError: ``transition.not_allowed`` when a group already has it; as
+            :func:`assign_to_group`.
     """
     meeting = rows.get_group_meeting(session, meeting_id)
     state = queries.get_application(session, application_id).state

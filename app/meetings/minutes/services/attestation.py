@@ -421,7 +421,7 @@ def make_extract(
     """Make a certified extract of one or several §§ as a Word document and register it.
 
     Raises:
-        DomainError: as :func:`extract_data`.
+        DomainError: as :func:`prepare_extract`.
     """
     version, context = prepare_extract(session, actor=actor, meeting=meeting, numbers=numbers)
     meeting_row = agenda_queries.get_meeting(session, meeting.id)
@@ -453,7 +453,7 @@ def render_extract(session: Session, day: date, paragraph: int | None) -> files.
     """Return an extract for the command line, of one § or of all; nothing is kept.
 
     Raises:
-        DomainError: as :func:`extract_data`.
+        DomainError: as :func:`prepare_extract`.
         NotFound: when there is no meeting that day.
     """
     meeting = agenda_queries.get_meeting_on(session, day)

@@ -175,7 +175,7 @@ def add_clause(
     """Add an att-sats to a decision, and return its key.
 
     Raises:
-        DomainError: as :func:`open_decision`.
+        DomainError: as :func:`lock_decision_for_edit`.
     """
     row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     additional = compute_decision(facts, paragraph).replaces_all
@@ -195,7 +195,7 @@ def remove_clause(
     """Take an att-sats out of a decision.
 
     Raises:
-        DomainError: as :func:`open_decision`.
+        DomainError: as :func:`lock_decision_for_edit`.
     """
     row, _, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     removed = [("Att-sats", c.text) for c in paragraph.draft.clauses if c.key == key]

@@ -113,7 +113,7 @@ def record_signatures(
     that is stored already.
 
     Raises:
-        DomainError: what :func:`minutes_services.sign` raises; then nothing is kept.
+        DomainError: what :func:`minutes_services.sign_version` raises; then nothing is kept.
     """
     evidence = stored_evidence or _store_evidence(session, actor, method, verified)
     if request is not None and evidence is not None:
