@@ -342,10 +342,11 @@ def undo(day: date, mark: str) -> ViewResponse:
     if key is None:
         flash("Beslutet är redan ångrat.", "info")
     elif form.validate_on_submit():
-        form.run_service(
+        if form.run_service(
             services.undo_masking_decision, actor=require_actor(), meeting_id=meeting.id, key=key
-        )
-        flash("Beslutet är ångrat.", "success")
+        ):
+            flash("Beslutet är ångrat.", "success")
+        form.flash_errors()
     return redirect_to("disclosure.show", day=day)
 
 

@@ -124,12 +124,12 @@ def confirm_totp() -> ViewResponse:
     """Show the TOTP secret as a QR code and text, and confirm it with a first code."""
     form = AppCodeForm()
     try:
-        if form.validate_on_submit() and (
-            codes := form.run_for_result(
+        if form.validate_on_submit():
+            codes = form.run_for_result(
                 factors.confirm_totp, actor=require_actor(), code=form.code.data or ""
             )
-        ):
-            return _show_recovery_codes_or_redirect("Autentiseringsappen är tillagd.", codes)
+            if codes is not None:
+                return _show_recovery_codes_or_redirect("Autentiseringsappen är tillagd.", codes)
         return _render_totp_confirmation(form)
     except NotFound:
         return redirect_to("accounts.second_factors", next=request.args.get("next"))
@@ -206,12 +206,12 @@ def _render_factor_confirmation(form: FactorForm, factor_kind: str, name: str = 
 def add_passkey() -> ViewResponse:
     """Register the passkey that the browser creates; needs JavaScript."""
     form = PasskeyForm()
-    if form.validate_on_submit() and (
-        codes := form.run_for_result(
+    if form.validate_on_submit():
+        codes = form.run_for_result(
             factors.add_passkey, actor=require_actor(), **form.service_kwargs
         )
-    ):
-        return _show_recovery_codes_or_redirect("Passnyckeln är tillagd.", codes)
+        if codes is not None:
+            return _show_recovery_codes_or_redirect("Passnyckeln är tillagd.", codes)
     return form.render("association/accounts/passkey_add.html")
 
 

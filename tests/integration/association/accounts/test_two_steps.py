@@ -120,6 +120,16 @@ class TestAddingAnApp:
         assert client.post(removal_url, data=answer).location == TWO_STEPS
         assert client.get(removal_url).status_code == 404
 
+    def test_a_factor_added_by_someone_with_recovery_codes_leads_back_to_the_list(
+        self, client, db_session, asa, sign_in
+    ):
+        sign_in(client, asa)
+        strong.create_recovery_codes(db_session, asa.id)
+        authenticator = Authenticator("http://127.0.0.1:8000", "127.0.0.1")
+        credential = authenticator.create(client.post(f"{TWO_STEPS}/passnyckel/fraga").text)
+        values = {"password": factory.PASSWORD, "name": "Datorn", "credential": credential}
+        assert client.post(f"{TWO_STEPS}/passnyckel/ny", data=values).location == TWO_STEPS
+
     def test_a_second_passkey_gives_no_new_recovery_codes(
         self, db_session: Session, actor: Actor, passkey: Authenticator
     ) -> None:
