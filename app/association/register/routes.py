@@ -114,9 +114,9 @@ def _render_case_list(
     return render_template(
         "association/register/index.html",
         heading=tab or "Alla ärenden",
-        wanted=case_filter,
+        case_filter=case_filter,
         cases=rows[: queries.PAGE],
-        waits=deadlines,
+        deadlines=deadlines,
         directions=domain.DIRECTION_WORDS,
         place_counts=tuple(zip(_COUNTED, counts, strict=True)),
         more=len(rows) > queries.PAGE,

@@ -236,7 +236,7 @@ def render_second_step(form: SecondStepForm, status: int = 200, **context: objec
     )
     factors = queries.load_second_factors(db.session(), pending_login.user_id)
     return render_template(
-        "association/accounts/second_step.html", form=form, has=factors, **context
+        "association/accounts/second_step.html", form=form, factors=factors, **context
     ), status
 
 
@@ -360,13 +360,16 @@ def render_resend(
     actor = current_actor()
     is_other_user = author_id is not None and actor is not None and author_id != actor.user_id
     return render_template(
-        "association/accounts/resend.html", kept=kept_fields, target=target, other=is_other_user
+        "association/accounts/resend.html",
+        kept_fields=kept_fields,
+        target=target,
+        other=is_other_user,
     )
 
 
 def _try_login_again(kept_fields: list[tuple[str, str]], target: str) -> ViewResponse | None:
     """Try to log in again, in one or two steps; return the page to show, or None if done."""
-    context = {"kept": kept_fields, "target": target, "prefix": KEPT_PREFIX}
+    context = {"kept_fields": kept_fields, "target": target, "prefix": KEPT_PREFIX}
     second_step_form, form = SecondStepForm(prefix="second"), LoginForm(prefix="again")
     if second_step_form.step.data and _PENDING_LOGIN_KEY in flask.session:
         status = _try_second_step(second_step_form)

@@ -102,7 +102,7 @@ def second_factors() -> ViewResponse:
     session = db.session()
     return render_template(
         "association/accounts/second_factors.html",
-        has=queries.load_second_factors(session, require_actor().user_id),
+        factors=queries.load_second_factors(session, require_actor().user_id),
         asked_at_login=organisation.get_login_factor(session),
         limited=g.get("limited_login", False),
     )
@@ -149,7 +149,10 @@ def _show_recovery_codes_or_redirect(message: str, codes: list[str]) -> ViewResp
     )
     if codes:
         return render_template(
-            "association/accounts/recovery_codes.html", told=message, codes=codes, onward=next_url
+            "association/accounts/recovery_codes.html",
+            message=message,
+            codes=codes,
+            onward=next_url,
         )
     flash(message, "success")
     return redirect_within_site(next_url)
@@ -197,7 +200,10 @@ def _render_factor_confirmation(form: FactorForm, factor_kind: str, name: str = 
     if not user_factors.enrolled:
         return redirect_to("accounts.second_factors")
     return form.render(
-        "association/accounts/factor_confirm.html", has=user_factors, what=factor_kind, name=name
+        "association/accounts/factor_confirm.html",
+        factors=user_factors,
+        factor_kind=factor_kind,
+        name=name,
     )
 
 

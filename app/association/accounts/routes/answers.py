@@ -121,7 +121,11 @@ def _repost(continuation: Continuation) -> Response:
 
 
 def _build_kept_form_context(continuation: Continuation) -> dict[str, object]:
-    return {"kept": continuation.fields, "target": continuation.target, "prefix": KEPT_PREFIX}
+    return {
+        "kept_fields": continuation.fields,
+        "target": continuation.target,
+        "prefix": KEPT_PREFIX,
+    }
 
 
 def _redeem_code(provider: Provider, attempt: OutsideAttempt) -> "VerifiedToken":

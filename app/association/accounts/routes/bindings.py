@@ -40,7 +40,7 @@ def bind_by_link(kind: str, token: str, provider_id: str) -> ViewResponse:
             return form.render(
                 "association/accounts/bind_by_link.html",
                 provider=provider,
-                has=queries.load_second_factors(db.session(), user_id),
+                factors=queries.load_second_factors(db.session(), user_id),
                 ask=url_for("accounts.ask_link_passkey", kind=kind, token=token),
             )
     target = domain.sanitize_redirect_url(request.args.get("next"), "")
@@ -77,7 +77,7 @@ def bind_identity() -> ViewResponse:
         )
     return form.render(
         "association/accounts/bind.html",
-        has=queries.load_second_factors(db.session(), user_id),
+        factors=queries.load_second_factors(db.session(), user_id),
         has_password=has_password,
     )
 

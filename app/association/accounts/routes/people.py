@@ -174,7 +174,7 @@ def invite_all() -> ViewResponse:
         "association/accounts/invite_all.html",
         links=links,
         back=return_url,
-        lacking=[row for row in candidates if not row.email],
+        without_email=[row for row in candidates if not row.email],
         notes={
             str(row.id): ", ".join([row.email, *assignments_by_person[row.id]])
             + notes_by_state[row.login]

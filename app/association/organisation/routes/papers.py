@@ -55,7 +55,7 @@ def papers() -> ViewResponse:
         worn=branding_files,
         facts=facts,
         lacks_font=bool(facts.get("font")) and not libreoffice.has_font(facts["font"]),
-        shown=[
+        samples=[
             (kind, _hash_example(kind))
             for kind in (KALLELSE, PROTOKOLL)
             if libreoffice.find_executable()
@@ -95,7 +95,9 @@ def paper(document: str) -> ViewResponse:
     return form.render(
         "association/organisation/paper.html",
         kind=kind,
-        own=file_services.read_custom_template(files.get_current_stationery(db.session()), kind),
+        custom_template=file_services.read_custom_template(
+            files.get_current_stationery(db.session()), kind
+        ),
         version=_hash_example(kind),
         **_build_preview_context(kind),
     )

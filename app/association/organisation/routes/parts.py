@@ -420,9 +420,9 @@ def _render_patterns(form: forms.ParagraphPatternForm, preview: str = "") -> Vie
     year = clock.today().year
     return form.render(
         "association/organisation/paragraph_patterns.html",
-        shown=preview,
+        preview=preview,
         may_manage=require_actor().may(MANAGE_ASSOCIATION),
-        own=_build_pattern_row(charter.paragraph_pattern, year),
+        current_pattern=_build_pattern_row(charter.paragraph_pattern, year),
         rows=[
             {
                 "id": body_pattern.id,
