@@ -95,7 +95,7 @@ def year(year: int) -> ViewResponse:
         plan=plan,
         word=domain.PLAN_WORDS[plan.state] if plan else "",
         rows=[_build_day_row(day, charter, today) for day in days],
-        lacks=domain.check_meeting_plan(planned_days, year, today) if plan else [],
+        plan_warnings=domain.check_meeting_plan(planned_days, year, today) if plan else [],
         duties=[_build_duty_row(duty, today) for duty in year_duties],
         wheel=domain.build_wheel(year, _iter_wheel_marks(days, charter, year_duties), today),
         earlier=queries.find_previous_meeting_year(session, body_id=board_id, year=year),

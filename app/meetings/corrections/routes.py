@@ -101,7 +101,7 @@ def index(day: date) -> ViewResponse:
     return render_template(
         "meetings/corrections/index.html",
         meeting=meeting,
-        made=[
+        corrections=[
             {
                 "href": url_for("correction.correction", day=day, number=row.number),
                 "text": (
@@ -247,7 +247,7 @@ def _render_review_page(
         sha256=prepared.sha256,
         follows=prepared.request.ruling is not None,
         terms=[pair for pair in request.form.items() if pair[0].startswith(FIELD_PREFIX)],
-        has=accounts.load_second_factors(session, require_actor().user_id),
+        factors=accounts.load_second_factors(session, require_actor().user_id),
     )
 
 
@@ -263,7 +263,7 @@ def correction(day: date, number: int) -> ViewResponse:
     signed_correction = _get_correction_or_404(day, number)
     return render_template(
         "meetings/corrections/correction.html",
-        made=signed_correction,
+        correction=signed_correction,
         meeting=signed_correction.meeting,
         d=signed_correction.file_version.data,
         strong=domain.describe_assurance(signed_correction.assurance),

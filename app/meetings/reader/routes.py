@@ -137,7 +137,7 @@ def papers(day: date) -> ViewResponse:
         register=actor.may(READ_REGISTER),
         notes={note.item_id: note for note in notes},
         annexes={item.id: _build_annex_rows(item.annexes, page_url, copies) for item in items},
-        shown=_INLINE_TYPES,
+        inline_types=_INLINE_TYPES,
         images=_IMAGES,
         changed=[item for item in items if str(item.id) in changed],
         read_at=mark.read_at if mark else None,

@@ -133,7 +133,7 @@ def cancel(day: date) -> ViewResponse:
     return form.render(
         "meetings/agenda/cancel.html",
         meeting=meeting,
-        told=len(newest.recipients) if newest and from_klubba else 0,
+        recipient_count=len(newest.recipients) if newest and from_klubba else 0,
         summoned_outside=newest is not None and not from_klubba,
     )
 

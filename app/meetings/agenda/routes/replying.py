@@ -260,7 +260,7 @@ def _build_reply_context(meeting: Meeting, reply_row: Reply) -> dict[str, Any]:
     return {
         "meeting": meeting,
         "reply": reply_row,
-        "called": still_summoned,
+        "is_summoned": still_summoned,
         "open": still_summoned and accepts_replies(meeting.state, meeting.held_on, clock.today()),
         "moved": reply_row.asked_for != meeting.held_on,
         "word": ANSWER_WORDS[reply_row.answer] if reply_row.answer else "",
@@ -296,7 +296,7 @@ def replies(day: date) -> ViewResponse:
         meeting=meeting,
         open=accepts_replies(meeting.state, meeting.held_on, clock.today()),
         groups=group_replies_by_column(convened, rows),
-        asked=bool(rows),
+        has_recipients=bool(rows),
         forecast=compute_quorum_forecast(meeting, convened, rows),
         over=meeting.state not in {MeetingState.SUMMONED, MeetingState.CANCELLED},
     )

@@ -209,7 +209,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         button_label=(
             f"Skicka {document_name} till {pluralize(audience.letters, 'en person', 'personer')}"
         ),
-        called=audience.to_email,
+        recipients=audience.to_email,
         removed=audience.removed,
         missing=[
             *parts.add_fix_links(

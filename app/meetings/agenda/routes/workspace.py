@@ -48,7 +48,7 @@ def _render_for_unseated_recipient(
     return render_template(
         "meetings/agenda/called.html",
         meeting=meeting,
-        own=[*own_links, *replying.list_reply_links(meeting, actor.person_id)],
+        own_links=[*own_links, *replying.list_reply_links(meeting, actor.person_id)],
         papers=by_link.find_own_link(session, meeting, actor),
         term=organisation_queries.describe_term_gap(session, actor.person_id, clock.today()),
     )
@@ -113,7 +113,7 @@ def workspace(day: date) -> ViewResponse:
         register=actor.may(READ_REGISTER),
         columns=replying.build_convened_columns(convened, answers_by_person),
         convener=whole.sent.convener if whole.sent else convener.name if convener else "",
-        called=len(convened.everybody),
+        summoned_count=len(convened.everybody),
     )
 
 

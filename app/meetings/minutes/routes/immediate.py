@@ -243,7 +243,7 @@ def _render_immediate_page(
         earlier=queries.list_voided_versions(db.session(), meeting.id, paragraph.id)
         if is_office
         else [],
-        wrong=refused_form if refused_form and refused_form.summary_errors else None,
+        invalid_form=refused_form if refused_form and refused_form.summary_errors else None,
     )
     return page, 422 if refused_form is not None and refused_form.summary_errors else 200
 

@@ -87,7 +87,7 @@ class RoomView:
             if self.at and is_current
             else 0,
             "planned": self.planned.get(paragraph.id),
-            "told": documents.list_generated_sentences(facts, place),
+            "generated_sentences": documents.list_generated_sentences(facts, place),
             "happened": list_acts(facts, place),
             "immediate": immediate.build_immediate_panel(db.session(), self.meeting, paragraph),
             "recused": list_recused_names(facts, place),
@@ -265,7 +265,7 @@ def lead(day: date) -> ViewResponse:
     return render_template(
         "meetings/minutes/lead.html",
         tag=_compute_etag(meeting),
-        seen=_format_current_time(),
+        updated_at=_format_current_time(),
         **_build_chair_context(meeting),
     )
 
@@ -296,18 +296,18 @@ def _build_chair_context(meeting: Meeting) -> dict[str, Any]:
         "wall": build_wall(facts, paragraph.place),
         "paragraph": paragraph,
         "planned": view.planned.get(paragraph.id),
-        "begun": view.at is not None,
+        "meeting_has_begun": view.at is not None,
         "undecided": [
             undecided_paragraph
             for undecided_paragraph in list_undecided(facts)
             if undecided_paragraph.place < paragraph.place
         ],
-        "lacking": list_problem_links(meeting.day, problems, Severity.ERROR),
+        "problem_links": list_problem_links(meeting.day, problems, Severity.ERROR),
         "undoable": may_undo(paragraph),
         "attesters": [attester.name for attester in facts.attesters]
         if paragraph.standing is StandingPart.ATTESTERS
         else [],
-        "say": build_chair_prompt(facts, paragraph.place)
+        "chair_prompt": build_chair_prompt(facts, paragraph.place)
         if paragraph.draft.parts or paragraph.deliberation.standing_motions
         else None,
         "notes": [text for item_id, text in notes if item_id == paragraph.agenda_item_id],
@@ -374,7 +374,7 @@ def wall(day: date) -> ViewResponse:
     return render_template(
         "meetings/minutes/wall.html",
         tag=_compute_etag(meeting),
-        **{"seen": _format_current_time(), **_build_wall_context(meeting)},
+        **{"updated_at": _format_current_time(), **_build_wall_context(meeting)},
     )
 
 
@@ -430,7 +430,7 @@ def _build_wall_context(meeting: Meeting) -> dict[str, Any]:
         "meeting": meeting,
         "wall": current_wall,
         "message": waiting_message,
-        "seen": _format_current_time(),
+        "updated_at": _format_current_time(),
     }
 
 

@@ -285,7 +285,7 @@ def _render_review_page(
         refusal=queries.find_refusal(session, version.id),
         newest=_find_replacing_version_id(version),
         refuse=(refusal_form or RefusalForm(formdata=None)) if open_ and is_signer else None,
-        wrong=invalid_form,
+        invalid_form=invalid_form,
     )
     return page, 422 if invalid_form else 200
 

@@ -153,6 +153,6 @@ def _render_draft_page(meeting: Meeting, refused: CommentForm | None = None) -> 
         send_check=check_before_send(session, chair_ids, with_entry_links=True)
         if may_send
         else None,
-        wrong=refused,
+        invalid_form=refused,
     )
     return page, 422 if refused else 200

@@ -162,7 +162,7 @@ def render_signing_page(version: MinutesVersion, refused: Form | None = None) ->
         at=build_url_values(meeting.day, number),
         span=version.data.get("paragrafspann", ""),
         rows=(rows := _build_signer_rows(version)),
-        own=next((row["spans"] for row in rows if row["person_id"] == actor.person_id), ""),
+        own_spans=next((row["spans"] for row in rows if row["person_id"] == actor.person_id), ""),
         waiting=waiting,
         send_check=check_before_send(
             session, (signer.person_id for signer in waiting), with_entry_links=True
@@ -183,7 +183,7 @@ def render_signing_page(version: MinutesVersion, refused: Form | None = None) ->
         else None,
         document=document,
         sealed=sealing.find_export(session, document.id, sealed=True) if document else None,
-        wrong=invalid_form,
+        invalid_form=invalid_form,
         unsaved=minutes.list_unsaved_texts(session, meeting.id)
         if is_office and is_whole_minutes
         else [],
@@ -225,7 +225,7 @@ def _build_external_context(version: MinutesVersion, *, office: bool) -> dict[st
             ),
             None,
         ),
-        "mine": next(
+        "my_request": next(
             (
                 signing_request
                 for signing_request in open_requests
@@ -255,9 +255,9 @@ def _build_signer_context(version: MinutesVersion, refused: Form | None) -> dict
     review_routes.record_signer_reading(session, version, actor)
     return {
         "sign": form,
-        "has": factors,
+        "factors": factors,
         "key": None if factors.can_sign else new_app.offer_key(),
-        "said": review_routes.list_own_comments(session, version, actor),
+        "own_comments": review_routes.list_own_comments(session, version, actor),
         "since": review_routes.link_to_changes(session, version, actor),
         "d": build_signed_context(version),
     }
@@ -335,7 +335,7 @@ def approve_first(day: date, number: int | None = None) -> ViewResponse:
         new_app.forget_secret()
         return render_template(
             "meetings/signing/first_signed.html",
-            told=f"Du har justerat {'protokollet' if number is None else 'paragrafen'}.",
+            message=f"Du har justerat {'protokollet' if number is None else 'paragrafen'}.",
             codes=codes,
             onward=url_for(_endpoint_after_signing(version), **build_url_values(day, number)),
         )
@@ -446,7 +446,7 @@ def replace_scan(day: date, person_id: int, number: int | None = None) -> ViewRe
         return redirect_to_signing("Filen är bytt. Den förra finns kvar.", day, number)
     return form.render(
         "meetings/signing/replace_scan.html",
-        kept=scan_files,
+        scans=scan_files,
         at=build_url_values(day, number),
         person_id=person_id,
         name=next(signer.name for signer in version.signers if signer.person_id == person_id),

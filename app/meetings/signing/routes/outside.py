@@ -59,7 +59,7 @@ def go_to_remote(day: date, request_id: int, number: int | None = None) -> ViewR
     options = methods.get_signing_config().offered
     html = render_template(
         "meetings/signing/go_to_remote.html",
-        begun=service_redirect,
+        service_redirect=service_redirect,
         name=options.remote.name if options.remote else "",
         version=version,
         meeting=version.meeting,
@@ -177,7 +177,7 @@ def _render_signed_file_page(
         meeting=version.meeting,
         at=routes.build_url_values(version.meeting.day, version.paragraph_number),
         file=file,
-        found=report,
+        report=report,
         form=form,
     )
     return html, 422 if form and form.summary_errors else 200
