@@ -78,17 +78,19 @@ def decision(decision_id: int) -> ViewResponse:
     file_id = question.file_version_id
     return render_template(
         "decisions/per_capsulam/decision.html",
-        found=question,
+        decision=question,
         state=STATE_WORDS[question.state],
         answered=answered,
         may_answer=actor.may(policies.ANSWER_PER_CAPSULAM, question)
         and not own_voter_ids & holder_ids & answered.keys(),
         may_prepare=actor.may(policies.PREPARE_PER_CAPSULAM),
         places=places,
-        lacks={seat.id: queries.find_missing_prerequisite(session, seat) for seat, _ in places.new}
+        problems_by_seat={
+            seat.id: queries.find_missing_prerequisite(session, seat) for seat, _ in places.new
+        }
         if places
         else {},
-        holding=holder_ids,
+        holder_ids=holder_ids,
         # Nobody is led by the others: answers show when one has answered, or when it is over.
         show_answers=not is_open or bool(own_voter_ids & answered.keys()),
         form_words=FORM_WORDS,
@@ -97,7 +99,7 @@ def decision(decision_id: int) -> ViewResponse:
         votes=describe_votes(queries.list_counted_answers(question)) if question.number else "",
         export=sealing.find_export(session, file_id, sealed=True) if file_id else None,
         entries=audit_log.list_entries(session, question),
-        lacking=_describe_blockers(session, question),
+        blockers=_describe_blockers(session, question),
     )
 
 
@@ -113,7 +115,7 @@ def _render_former_voter(question: PerCapsulamDecision, own_voter_ids: set[int])
     """Show a voter whose seat has ended what that means for their answer."""
     return render_template(
         "decisions/per_capsulam/left.html",
-        found=question,
+        decision=question,
         state=STATE_WORDS[question.state],
         answer=next(
             (
@@ -163,8 +165,8 @@ def answer(decision_id: int) -> ViewResponse:
         )
     return form.render(
         "decisions/per_capsulam/answer.html",
-        found=question,
-        has=accounts.load_second_factors(session, actor.user_id),
+        decision=question,
+        factors=accounts.load_second_factors(session, actor.user_id),
     )
 
 
@@ -183,7 +185,9 @@ def call_in(decision_id: int, voter_id: int) -> ViewResponse:
     if form.run_on_submit(services.call_in_substitute, decision_id=decision_id, voter_id=voter_id):
         message = "Ersättaren får frågan nu."
         return flash_and_redirect(message, "per_capsulam.decision", decision_id=decision_id)
-    return form.render("decisions/per_capsulam/call_in.html", found=question, before=departed_voter)
+    return form.render(
+        "decisions/per_capsulam/call_in.html", decision=question, before=departed_voter
+    )
 
 
 @pages.get("")
@@ -215,7 +219,7 @@ def new() -> ViewResponse:
         )
     ):
         return redirect_to("per_capsulam.papers", decision_id=question.id)
-    return form.render("decisions/per_capsulam/question.html", found=None)
+    return form.render("decisions/per_capsulam/question.html", decision=None)
 
 
 def _is_submitted_and_valid(form: forms.QuestionForm) -> bool:
@@ -247,7 +251,7 @@ def edit(decision_id: int) -> ViewResponse:
         return flash_and_redirect(
             "Frågan är sparad.", "per_capsulam.decision", decision_id=decision_id
         )
-    return form.render("decisions/per_capsulam/question.html", found=question)
+    return form.render("decisions/per_capsulam/question.html", decision=question)
 
 
 @pages.route(f"{QUESTION_PATH}/handlingar", methods=GET_POST)
@@ -270,7 +274,7 @@ def papers(decision_id: int) -> ViewResponse:
         if not form.summary_errors:
             message = "Handlingarna är tillagda."
             return flash_and_redirect(message, "per_capsulam.papers", decision_id=decision_id)
-    return form.render("decisions/per_capsulam/papers.html", found=question)
+    return form.render("decisions/per_capsulam/papers.html", decision=question)
 
 
 @pages.post(f"{QUESTION_PATH}/handlingar/<int:paper_id>/ta-bort")
@@ -308,7 +312,7 @@ def send(decision_id: int) -> ViewResponse:
     vacant = organisation_queries.get_charter(db.session()).board_seats - len(voters)
     vacancy_text = describe_vacant_seats(vacant) if vacant > 0 else ""
     return form.render(
-        "decisions/per_capsulam/send.html", found=question, voters=voters, empty=vacancy_text
+        "decisions/per_capsulam/send.html", decision=question, voters=voters, empty=vacancy_text
     )
 
 
@@ -324,7 +328,7 @@ def withdraw(decision_id: int) -> ViewResponse:
         return flash_and_redirect(
             "Frågan är återtagen.", "per_capsulam.decision", decision_id=decision_id
         )
-    return form.render("decisions/per_capsulam/withdraw.html", found=question)
+    return form.render("decisions/per_capsulam/withdraw.html", decision=question)
 
 
 def list_per_capsulam_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:

@@ -104,7 +104,7 @@ def index() -> ViewResponse:
         try:
             rate_limits.count_request(rate_limits.SEARCHES)
         except LimitReached as error:
-            page = render_template(_SEARCH_PAGE, wanted=query, refusal=format_error(error))
+            page = render_template(_SEARCH_PAGE, query=query, refusal=format_error(error))
             return page, HTTPStatus.TOO_MANY_REQUESTS
         return _render_search_results(query)
     years = queries.list_years(db.session(), clock.today())
@@ -192,7 +192,7 @@ def _render_version(
     newer = versions[0] if versions[0] is not published else None
     context = {
         "day": day,
-        "one": published,
+        "publication": published,
         "newer": newer,
         "title": format_minutes_title(published.body_name),
     }
@@ -376,7 +376,7 @@ def _render_publishing(
         immediate=minutes.list_immediate_versions(session, meeting.id),
         newest_is_same=_is_already_published(published, treatment),
         events=audit_log.list_entries(session, treatment.version),
-        wrong=invalid_form,
+        invalid_form=invalid_form,
     )
     return page, 422 if invalid_form else 200
 

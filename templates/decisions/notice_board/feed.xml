@@ -6,14 +6,14 @@
   <author><name>{{ feed.author }}</name></author>
   <link rel="self" type="application/atom+xml" href="{{ feed.href }}"/>
   <link rel="alternate" type="text/html" hreflang="sv" href="{{ feed.page }}"/>
-{% for one in feed.entries %}
+{% for entry in feed.entries %}
   <entry>
-    <id>{{ one.id }}</id>
-    <title>{{ one.title }}</title>
-    <published>{{ one.published }}</published>
-    <updated>{{ one.updated }}</updated>
-    <link rel="alternate" type="text/html" hreflang="sv" href="{{ one.href }}"/>
-    <content type="text">{% for line in one.lines %}{{ line }}{% if not loop.last %}&#10;{% endif %}{% endfor %}</content>
+    <id>{{ entry.id }}</id>
+    <title>{{ entry.title }}</title>
+    <published>{{ entry.published }}</published>
+    <updated>{{ entry.updated }}</updated>
+    <link rel="alternate" type="text/html" hreflang="sv" href="{{ entry.href }}"/>
+    <content type="text">{% for line in entry.lines %}{{ line }}{% if not loop.last %}&#10;{% endif %}{% endfor %}</content>
   </entry>
 {% endfor %}
 </feed>

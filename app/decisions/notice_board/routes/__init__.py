@@ -280,7 +280,7 @@ def _render_board(
         meeting=meeting,
         groups=[_build_version_group(minutes, forms) for minutes in attested],
         kept_at=attested[0].kept_at,
-        wrong=invalid_form,
+        invalid_form=invalid_form,
         has_public_address=has_public_address(),
         has_mail_server=bool(settings().smtp_host),
     )

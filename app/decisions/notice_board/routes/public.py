@@ -267,7 +267,7 @@ def show(posting_id: int) -> ViewResponse:
         return redirect(minutes_link.href, 303)  # type: ignore[return-value]
     return render_template(
         "decisions/notice_board/notice.html",
-        one=_build_notice_context(notice),
+        posted_notice=_build_notice_context(notice),
         reading=minutes_link,
         decisions=[line for lines in services.decided_at(session, posting_id) for line in lines],
         appeal=organisation.get_charter(session).how_to_appeal,
