@@ -124,7 +124,7 @@ def initiative(initiative_id: int) -> ViewResponse:
         panels=_render_panels(shown_initiative, panels),
         tasks=sort_tasks([task for panel in panels for task in panel.tasks]),
         today=clock.today(),
-        handles=actor.may(domain.HANDLE_INITIATIVE, access),
+        may_manage=actor.may(domain.HANDLE_INITIATIVE, access),
         extends=actor.may(domain.EXTEND_INITIATIVE, access)
         and _can_be_changed(session, shown_initiative, actor),
         changes=[_build_change_link(change) for change in changes if change.id in readable_ids],

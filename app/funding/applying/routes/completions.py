@@ -130,8 +130,8 @@ def _render_completion_page(
     return form.render(
         "funding/applying/completion.html",
         application=application,
-        asked=completion_request,
-        waits=is_waiting,
+        completion_request=completion_request,
+        is_waiting=is_waiting,
         writes=can_write,
         sends=is_waiting and actor.may(policies.SUBMIT_APPLICATION, access),
         office=actor.may(policies.HANDLE_APPLICATION, access),
@@ -141,7 +141,7 @@ def _render_completion_page(
         changed=completions.list_changed_page_keys(session, application, completion_request)
         if can_write
         else (),
-        lacks=[
+        missing=[
             {
                 "text": problem.text,
                 "href": routes.build_section_url(application.id, problem.section),
@@ -174,7 +174,9 @@ def completion_withdraw(application: Application, _: Access, number: int) -> Vie
         return routes.redirect_to_page("applications.completion", application.id, number=number)
     if request.method == "GET":
         template = "funding/applying/completion_withdraw.html"
-        return render_template(template, application=application, asked=completion_request)
+        return render_template(
+            template, application=application, completion_request=completion_request
+        )
     with db.transaction() as session:
         completions.withdraw_request(
             session, actor=require_actor(), application_id=application.id, number=number
@@ -210,7 +212,10 @@ def completion_answer(application: Application, access: Access, number: int) -> 
         ):
             template = "funding/applying/completion_send.html"
             return form.render(
-                template, application=application, asked=completion_request, untouched=untouched
+                template,
+                application=application,
+                completion_request=completion_request,
+                untouched=untouched,
             )
     if not form.save_on_submit(completions.submit_completion, application):
         return _render_completion_page(application, access, completion_request, form)
@@ -246,7 +251,7 @@ def difference(application: Application, access: Access, number: int) -> str:
         application=application,
         before=before,
         after=after,
-        asked=answered_request,
+        completion_request=answered_request,
         titles=map_all_section_titles(application.form_version),
         reads=is_unread and require_actor().may(policies.HANDLE_APPLICATION, access),
         sections=_diff_sections(before, after),

@@ -102,7 +102,7 @@ class FormNavigation:
                 self._build_menu_item(page_key, current=page_key == key) for page_key in self.titles
             ],
             "remarks": collaborators.load_comments_context(self.application.id, key),
-            "asked": self.completion_requests.get(key, ""),
+            "requested_change": self.completion_requests.get(key, ""),
             "previous": self._build_link(keys[index - 1]),
             "following": self._build_link(keys[index + 1]),
         }
@@ -423,7 +423,7 @@ def _render_files_page(
     return form.render(
         "funding/applying/files.html",
         files=application_queries.list_attachments(session, application.id),
-        wanted=list_requested_attachments(application.form),
+        requested_attachments=list_requested_attachments(application.form),
         may_write=access.can_edit_page(FILES) and require_actor().may(WRITE_APPLICATION, access),
         **navigation.build_page_context(FILES),
     )

@@ -38,7 +38,7 @@ def questions(application: models.Application, access: domain.Access) -> ViewRes
         return redirect_to_page("applications.questions", application.id, message)
     return form.render(
         "funding/applying/questions.html",
-        found=queries.list_questions(db.session(), application.id),
+        questions=queries.list_questions(db.session(), application.id),
         **_build_page_context(application, access),
     )
 
@@ -51,7 +51,7 @@ def _build_page_context(
     return {
         "application": application,
         "reads": actor.may(policies.READ_APPLICATION, access),
-        "asks": actor.may(policies.ASK_OFFICE, access),
+        "may_ask": actor.may(policies.ASK_OFFICE, access),
         "answers": actor.may(policies.ANSWER_QUESTION, access),
     }
 
@@ -73,7 +73,7 @@ def question(
         return redirect_to_page("applications.questions", application.id, "Svaret är skickat.")
     return form.render(
         "funding/applying/question.html",
-        asked=open_question,
+        question=open_question,
         last_day=deadline,
         **_build_page_context(application, access),
     )

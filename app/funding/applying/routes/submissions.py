@@ -177,7 +177,7 @@ def receipt(application: Application, access: Access) -> ViewResponse:
         application=application,
         submission=past_submissions[0],
         text=" ".join(sentences),
-        mine=require_actor().person_id in {*access.parts, *access.former},
+        is_applicant=require_actor().person_id in {*access.parts, *access.former},
     )
 
 

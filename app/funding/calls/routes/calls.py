@@ -61,7 +61,9 @@ def call(call_id: int) -> ViewResponse:
         "funding/calls/call.html",
         **_build_call_row(shown_call),
         applications=queries.list_call_applications(session, call_id),
-        asks=f"{START_WORDS[shown_call.form.start]}, {describe_form_size(shown_call.form)}.",
+        form_summary=(
+            f"{START_WORDS[shown_call.form.start]}, {describe_form_size(shown_call.form)}."
+        ),
         entries=audit_log.list_entries(session, shown_call),
     )
 
@@ -262,7 +264,7 @@ def begin(token: str) -> ViewResponse:
     except DomainError as error:
         return _render_lapsed_link(error)
     call = queries.mask_call(db.session(), sign_up.call)
-    return render_template("funding/calls/begin.html", form=Form(), found=sign_up, call=call)
+    return render_template("funding/calls/begin.html", form=Form(), sign_up=sign_up, call=call)
 
 
 @funding.post("/borja/<token>")

@@ -48,7 +48,7 @@ def call_questions(call_id: int) -> ViewResponse:
         counted=describe_form_size(call.form),
         starting=PresetChoiceForm(formdata=None, start=str(call.form.start)),
         start_help=questions.START_HELP,
-        begun=len(queries.list_call_applications(db.session(), call_id)),
+        application_count=len(queries.list_call_applications(db.session(), call_id)),
     )
 
 

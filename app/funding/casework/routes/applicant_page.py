@@ -146,7 +146,7 @@ def render_applicant_page(
         may_decline=can_submit
         and application.awaits_agreement
         and may_decline(session, actor, application),
-        told=_list_decision_links(session, application, facts, action),
+        decision_links=_list_decision_links(session, application, facts, action),
         refused=_load_rejection_details(session, application),
         sections=_build_section_rows(application, draft_check) if draft_check else (),
         closes_on=application.last_day,

@@ -55,7 +55,7 @@ def _render_index(query: Query, view_form: ViewForm) -> str:
         "funding/casework/index.html",
         form=form,
         view_form=view_form,
-        wanted=filters,
+        case_filter=filters,
         rows=rows[: lists.PAGE_SIZE],
         more=len(rows) > lists.PAGE_SIZE,
         page=page,

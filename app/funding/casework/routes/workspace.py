@@ -260,7 +260,7 @@ def render_preparation_panel(
         visible=opinions.can_see_round_opinions(
             session, actor=actor, access=access, round_=preparation
         ),
-        own=preparation_queries.list_own_opinions(session, preparation, actor.person_id)
+        own_opinions=preparation_queries.list_own_opinions(session, preparation, actor.person_id)
         if can_give_opinion
         else (),
     )
@@ -290,14 +290,14 @@ def render_board_panel(
         "funding/casework/_board_panel.html",
         application=application,
         place=_find_decision_url(session, application, actor),
-        handles=actor.may(policies.HANDLE_APPLICATION, access),
+        may_manage=actor.may(policies.HANDLE_APPLICATION, access),
         proposed=compose_stored_clauses(session, application, proposal),
         row=proposal,
         in_effect=in_effect,
         paragraph=paragraph,
         clauses=ruling_queries.get_clauses(in_effect, paragraph) if in_effect and paragraph else (),
         standing=proposals.list_meetings_with_case(session, application)[:1] if on_agenda else (),
-        begun=on_agenda and proposals.meeting_has_begun(session, application),
+        meeting_has_begun=on_agenda and proposals.meeting_has_begun(session, application),
         waiting=ruling_queries.find_paragraph_awaiting_ruling(session, application)
         if on_agenda
         else None,

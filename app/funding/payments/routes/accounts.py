@@ -68,7 +68,7 @@ def show(initiative_id: int) -> ViewResponse:
             for entry in initiatives.list_events(session, actor, initiative)
             if entry.action.startswith("economy.")
         ],
-        handles=actor.may(HANDLE_MONEY),
+        may_manage=actor.may(HANDLE_MONEY),
         unsettled=initiative in queries.map_unsettled_initiatives(session),
     )
 
@@ -158,7 +158,11 @@ def earlier(initiative_id: int) -> ViewResponse:
         )
     may_be_unrecorded = queries.may_have_unrecorded_payments(db.session(), initiative, account)
     return _render_adjustment_form(
-        form, "funding/payments/enter.html", initiative, kind="earlier", asks=may_be_unrecorded
+        form,
+        "funding/payments/enter.html",
+        initiative,
+        kind="earlier",
+        may_be_unrecorded=may_be_unrecorded,
     )
 
 
@@ -301,7 +305,11 @@ def strike(initiative_id: int, kind: str, entry_id: int) -> ViewResponse:
         )
         return flash_and_redirect(message, ".show", initiative_id=initiative.id)
     return _render_adjustment_form(
-        form, "funding/payments/strike.html", initiative, row=entry, asks=needs_second_person
+        form,
+        "funding/payments/strike.html",
+        initiative,
+        row=entry,
+        needs_second_person=needs_second_person,
     )
 
 
@@ -318,5 +326,5 @@ def _confirm_or_reject_voiding(initiative: Initiative, payment: Payment) -> View
             return flash_and_redirect(message, ".show", initiative_id=initiative.id)
     is_own_request = payment.doubted_by_id == require_actor().person_id
     return _render_adjustment_form(
-        form, "funding/payments/strike.html", initiative, row=payment, own=is_own_request
+        form, "funding/payments/strike.html", initiative, row=payment, is_own_request=is_own_request
     )

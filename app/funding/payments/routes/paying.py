@@ -100,7 +100,7 @@ def index() -> ViewResponse:
             for listed_year in queries.list_payment_years(session)
             if listed_year <= clock.today().year
         ],
-        handles=require_actor().may(HANDLE_MONEY),
+        may_manage=require_actor().may(HANDLE_MONEY),
     )
 
 
@@ -127,7 +127,7 @@ def by_initiative() -> ViewResponse:
     )
     return render_template(
         "funding/payments/year.html",
-        every=accounts,
+        accounts=accounts,
         year=year,
         years=years,
         labels=label_activities(account.activity for *_, account in accounts),
@@ -191,7 +191,7 @@ def _render_list_page(payment_list: PaymentList, form: forms.PaidForm) -> ViewRe
             for payment in payment_list.payments
             if payment.request
         ],
-        handles=require_actor().may(HANDLE_MONEY),
+        may_manage=require_actor().may(HANDLE_MONEY),
     )
 
 

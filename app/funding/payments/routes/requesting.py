@@ -188,7 +188,7 @@ def write(initiative_id: int) -> ViewResponse:
         row=open_request,
         due=due,
         money=account,
-        waits=_build_error_links(initiative.id, queries.list_holds(session, initiative, account)),
+        holds=_build_error_links(initiative.id, queries.list_holds(session, initiative, account)),
     )
 
 

@@ -207,7 +207,7 @@ def group_report(meeting_id: int) -> ViewResponse:
         meeting=meeting,
         d=context,
         file=file,
-        same=file is not None and file.data == context,
+        is_up_to_date=file is not None and file.data == context,
         keeper=can_edit,
     )
 

@@ -62,7 +62,8 @@ def _render_preparation_page(application: Application, access: Access, form: For
         ],
         office=actor.may(HANDLE_APPLICATION, access),
         has_proposal=ruling_queries.find_proposal(session, application.id) is not None,
-        own=all_rounds and queries.list_own_opinions(session, all_rounds[0], actor.person_id),
+        own_opinions=all_rounds
+        and queries.list_own_opinions(session, all_rounds[0], actor.person_id),
         brief_shown=all(visible for _, visible in rounds_with_visibility),
     )
 
@@ -216,7 +217,7 @@ def preparation_brief(application_id: int) -> ViewResponse:
         application=application,
         d=context,
         stored=stored_brief,
-        same=stored_brief is not None and stored_brief.data == context,
+        is_up_to_date=stored_brief is not None and stored_brief.data == context,
         office=can_handle,
     )
 

@@ -126,7 +126,7 @@ def _render_report_page(
         first=next((candidate for candidate in schedule.periods if candidate.unsent), None),
         closed=SENTENCES.get(_get_write_blocker(schedule, number)),
         writes=can_write,
-        handles=require_actor().may(HANDLE_REPORTS),
+        may_manage=require_actor().may(HANDLE_REPORTS),
         events=audit_log.list_entries(session, row) if row and (can_write or versions) else (),
         today=clock.today(),
     )
@@ -180,7 +180,7 @@ def write(initiative_id: int, number: int) -> ViewResponse:
         period=sheet.period,
         row=schedule.rows.get(number),
         sheet=sheet,
-        told=build_live_texts(replace(sheet, answers=valid_answers), parse_errors),
+        live_texts=build_live_texts(replace(sheet, answers=valid_answers), parse_errors),
         genders=GENDERS,
     )
 

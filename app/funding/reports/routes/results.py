@@ -103,7 +103,7 @@ def index() -> ViewResponse:
             for report in awaited
             if reminded.get(report.key) != today and report.key not in unreachable
         ],
-        handles=handles,
+        may_manage=handles,
         today=today,
     )
 
@@ -165,7 +165,7 @@ def situation() -> ViewResponse:
         charts=overview.results.charts,
         columns=documents.PARTICIPANTS,
         years=_build_year_tabs(schedules, "results.situation"),
-        handles=handles,
+        may_manage=handles,
     )
 
 
