@@ -410,7 +410,7 @@ def year(year: int) -> ViewResponse:
     book = queries.get_book(session, book_outcome.book_id)
     return render_template(
         "finance/books/year.html",
-        found=book_outcome,
+        outcome=book_outcome,
         period=outcome.format_period(book_outcome.ends_on),
         book=book,
         waiting=pending_book,

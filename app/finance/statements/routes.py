@@ -30,7 +30,7 @@ def year(year: int) -> ViewResponse:
     statements = queries.build_closing_statements(db.session(), require_budget_year(year))
     return render_template(
         "finance/statements/year.html",
-        found=statements,
+        statements=statements,
         title=_format_title(statements),
         chapters=statements.chapters,
     )

@@ -28,7 +28,7 @@ def build_year_context(endpoint: str, year: int) -> dict[str, Any]:
     """Build the template context of a year page: year tabs, and whether the user may edit."""
     years = queries.list_years(db.session(), queries.require_budget_year(year))
     tabs = year_tabs(years, year, endpoint)
-    return {"year": year, "years": tabs, "handles": require_actor().may(HANDLE_BUDGET)}
+    return {"year": year, "years": tabs, "may_manage": require_actor().may(HANDLE_BUDGET)}
 
 
 def run_button_action(
@@ -69,7 +69,7 @@ def year(year: int) -> ViewResponse:
     )
     return render_template(
         "finance/budget/outlook.html",
-        found=outlook,
+        outlook=outlook,
         money=outlook.table(lambda row, column: f"{row_url_prefix}{row}#{column}"),
         hindsight=sources.hindsight(year),
         unknown=outlook.paid_unknown,

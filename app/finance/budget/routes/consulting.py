@@ -47,13 +47,13 @@ def year(year: int) -> ViewResponse:
     return render_template(
         "finance/budget/consultation.html",
         year=year,
-        found=consultation,
+        consultation=consultation,
         summary=summarize_answers([view.answer for view in consultation.views]),
         words=STANCE_LABELS,
         changed=queries.describe_changes_since_consultation(session, consultation),
         decided=queries.find_adopted_version(session, year),
         day=clock.today(),
-        handles=require_actor().may(HANDLE_BUDGET),
+        may_manage=require_actor().may(HANDLE_BUDGET),
         events=audit_log.list_entries(session, consultation),
     )
 
@@ -81,7 +81,7 @@ def _render_send_page(year: int, form: forms.SendOutForm) -> ViewResponse:
         has_plan=consulting.find_full_plan_document(db.session(), year) is not None,
         draft=queries.find_open_version(db.session(), year),
         members=form.members,
-        handles=require_actor().may(HANDLE_BUDGET),
+        may_manage=require_actor().may(HANDLE_BUDGET),
     )
 
 

@@ -52,7 +52,7 @@ def year(year: int) -> ViewResponse:
     contribution_year = queries.find_contribution_year(session, year)
     return render_template(
         "finance/budget/contributions.html",
-        found=contribution_year,
+        contribution_year=contribution_year,
         standings=queries.list_member_shares(contribution_year),
         day=clock.today(),
         events=audit_log.list_entries(session, contribution_year) if contribution_year else (),
@@ -200,7 +200,7 @@ def _render_member_page(
         row=contribution,
         standing=share,
         day=clock.today(),
-        handles=require_actor().may(HANDLE_BUDGET),
+        may_manage=require_actor().may(HANDLE_BUDGET),
     )
 
 
