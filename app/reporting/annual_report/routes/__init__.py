@@ -173,7 +173,7 @@ def document(year: int, name: str) -> ViewResponse:
     is_draft = year_document.state is DocumentState.DRAFTING
     return render_template(
         "reporting/annual_report/draft.html" if is_draft else "reporting/annual_report/frozen.html",
-        found=year_document,
+        document=year_document,
         tag=state_tag(year_document),
         step=step,
         withdrawn=queries.describe_correction(session, year_document),
@@ -317,7 +317,7 @@ def _build_frozen_context(session: Session, year_document: YearDocument) -> dict
             signer.name for signer in awaited if signer.person_id not in ids_with_login
         ),
         "may_sign": any(signer.person_id == actor.person_id for signer in awaited),
-        "how": documents.describe_signature,
+        "describe_signature": documents.describe_signature,
         "letter_of": outbox.get_status,
         "changed": services.find_changes_since_freeze(session, year_document),
         "export": queries.find_sealed_export(session, year_document),
@@ -338,7 +338,7 @@ def read(year: int, name: str) -> ViewResponse:
     changed = services.find_changes_since_freeze(db.session(), year_document)
     return render_template(
         "reporting/annual_report/read.html",
-        found=year_document,
+        document=year_document,
         paper=paper,
         tag=state_tag(year_document),
         changed=changed,

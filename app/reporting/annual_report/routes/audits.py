@@ -40,7 +40,7 @@ def audit(year: int, name: str) -> ViewResponse:
         audits.register_audit_report, document_id=document.id, replaces_id=replaces_id
     ):
         return redirect_with_message("Revisionsberättelsen är lämnad och registrerad.", document)
-    return form.render("reporting/annual_report/audit.html", found=document, replaced=replaced)
+    return form.render("reporting/annual_report/audit.html", document=document, replaced=replaced)
 
 
 def _guess_auditor(document: YearDocument) -> str:
@@ -61,7 +61,7 @@ def remove_audit(year: int, name: str, file_id: int) -> ViewResponse:
     if request.method != "POST":
         return render_template(
             "reporting/annual_report/confirm.html",
-            found=document,
+            document=document,
             question=f"Ta bort revisionsberättelsen från {report.auditor}?",
             consequence="Den skickas och publiceras inte längre. Filen finns kvar i diariet.",
             label="Ta bort revisionsberättelsen",
@@ -80,7 +80,7 @@ def publish_audit(year: int, name: str, file_id: int) -> ViewResponse:
         return redirect_with_message("Revisionsberättelsen är publicerad.", document)
     return form.render(
         "reporting/annual_report/publish_audit.html",
-        found=document,
+        document=document,
         report=report,
         finds=audits.list_findings(db.session(), report),
     )

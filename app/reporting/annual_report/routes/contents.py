@@ -41,7 +41,7 @@ def _handle_picture_upload(document: YearDocument, section_id: int | None) -> Vi
         return _redirect_to_picture_owner("Bilden är tillagd.", document, section_id)
     return form.render(
         "reporting/annual_report/new_picture.html",
-        found=document,
+        document=document,
         written=section,
         pictures=[] if section else content_queries.list_pictures(document, None),
         lacks_field=not section
@@ -81,7 +81,7 @@ def picture(year: int, name: str, picture_id: int) -> ViewResponse:
         contents.update_picture_texts, document_id=document.id, picture_id=picture_id
     ):
         return _redirect_to_picture_owner("Bildens texter är sparade.", document, section_id)
-    return form.render("reporting/annual_report/picture.html", found=document, picture=row)
+    return form.render("reporting/annual_report/picture.html", document=document, picture=row)
 
 
 @pages.route(f"{DOCUMENT_PATH}/bilagor", methods=GET_POST)
@@ -95,7 +95,7 @@ def annexes(year: int, name: str) -> ViewResponse:
         contents.choose_annexes, document_id=document.id, annexes=form.annexes.data or ()
     ):
         return redirect_with_message("Bilagorna är valda.", document)
-    return form.render("reporting/annual_report/annexes.html", found=document)
+    return form.render("reporting/annual_report/annexes.html", document=document)
 
 
 @pages.route(f"{DOCUMENT_PATH}/bilagor/ny", methods=GET_POST)
@@ -114,7 +114,7 @@ def new_annex(year: int, name: str) -> ViewResponse:
         return redirect_with_message(
             "Bilagan är tillagd.", document, "section", section_id=annex.id
         )
-    return form.render("reporting/annual_report/new_annex.html", found=document)
+    return form.render("reporting/annual_report/new_annex.html", document=document)
 
 
 @pages.post(f"{DOCUMENT_PATH}/bilagor/ordning")
@@ -160,7 +160,7 @@ def initiative(year: int, name: str, initiative_id: int) -> ViewResponse:
         return redirect_with_message(message, document, _anchor="insatser")
     return form.render(
         "reporting/annual_report/initiative.html",
-        found=document,
+        document=document,
         page=page,
         names=initiatives.TEXT_HEADINGS,
     )

@@ -55,7 +55,7 @@ def freeze(year: int, name: str) -> ViewResponse:
     flaws = draft.flaws
     return form.render(
         "reporting/annual_report/freeze.html",
-        found=document,
+        document=document,
         stopping=build_flaw_rows(document, [flaw for flaw in flaws if flaw.stops]),
         warnings=build_flaw_rows(document, [flaw for flaw in flaws if not flaw.stops]),
         finds=screening.list_unapproved_findings(
@@ -70,7 +70,7 @@ def reopen(year: int, name: str) -> ViewResponse:
     """Ask for confirmation, then turn a frozen proposal back into a draft."""
     document = _get_document_in_state(year, name, DocumentState.PROPOSED)
     if request.method != "POST":
-        return render_template("reporting/annual_report/reopen.html", found=document)
+        return render_template("reporting/annual_report/reopen.html", document=document)
     routes.run_document_service(adopting.reopen_document, document)
     return redirect_with_message("Dokumentet är upplåst och följer dagens siffror igen.", document)
 
@@ -96,7 +96,7 @@ def place(year: int, name: str) -> ViewResponse:
         str(meeting.meeting_id): summoned_hint for meeting in meetings if meeting.summoned
     }
     return form.render(
-        "reporting/annual_report/place.html", found=document, summoned=hints_by_meeting
+        "reporting/annual_report/place.html", document=document, summoned=hints_by_meeting
     )
 
 
@@ -136,11 +136,11 @@ def sign(year: int, name: str) -> ViewResponse:
         return _redirect_after_signing(document, "Du har undertecknat.")
     return form.render(
         "reporting/annual_report/sign.html",
-        found=document,
+        document=document,
         me=own_entries[0],
         attestation=queries.load_frozen_paper(document).attestation,
         changed=services.find_changes_since_freeze(session, document),
-        has=accounts.load_second_factors(session, actor.user_id),
+        factors=accounts.load_second_factors(session, actor.user_id),
     )
 
 
@@ -158,7 +158,7 @@ def on_paper(year: int, name: str) -> ViewResponse:
     form.person_ids.choices = _build_signer_choices(document)
     if form.run_on_submit(signing.sign_on_paper, document_id=document.id):
         return _redirect_after_signing(document, "Underskrifterna är registrerade.")
-    return form.render("reporting/annual_report/on_paper.html", found=document)
+    return form.render("reporting/annual_report/on_paper.html", document=document)
 
 
 @pages.route(f"{DOCUMENT_PATH}/skriver-inte-under", methods=GET_POST)
@@ -169,7 +169,7 @@ def excuse(year: int, name: str) -> ViewResponse:
     form.person_id.choices = _build_signer_choices(document)
     if form.run_on_submit(signing.excuse_signer, document_id=document.id):
         return _redirect_after_signing(document, "Anteckningen är sparad.")
-    return form.render("reporting/annual_report/excuse.html", found=document)
+    return form.render("reporting/annual_report/excuse.html", document=document)
 
 
 @pages.post(f"{DOCUMENT_PATH}/underskrifter/<int:signature_id>/ta-bort")
@@ -193,7 +193,7 @@ def correct(year: int, name: str) -> ViewResponse:
     document, form = _get_document_in_state(year, name, *adopted_states), forms.CorrectionForm()
     if form.run_on_submit(writing.begin_correction, document_id=document.id):
         return redirect_with_message("En rättad version är påbörjad.", document)
-    return form.render("reporting/annual_report/correct.html", found=document)
+    return form.render("reporting/annual_report/correct.html", document=document)
 
 
 _AUDITED_STATES = (DocumentState.AUDITED, DocumentState.CLOSED)
@@ -260,7 +260,7 @@ def send(year: int, name: str) -> ViewResponse:
     findings = secrecy.list_findings(db.session(), document, secrecy.Outlet.MAIL)
     return form.render(
         "reporting/annual_report/send.html",
-        found=document,
+        document=document,
         file=file,
         changed=changed,
         finds=findings,
@@ -276,7 +276,7 @@ def discharges(year: int, name: str) -> ViewResponse:
     )
     return render_template(
         "reporting/annual_report/discharges.html",
-        found=document,
+        document=document,
         answers=queries.list_member_answers(db.session(), document),
         may_write=require_actor().may(WRITE_DOCUMENT),
     )
@@ -308,7 +308,7 @@ def discharge(year: int, name: str, member_id: int) -> ViewResponse:
             f"Beslutet från {row.name} är registrerat.", document, "discharges"
         )
     form.version.data = sending.discharge_version(row)
-    return form.render("reporting/annual_report/discharge.html", found=document, row=row)
+    return form.render("reporting/annual_report/discharge.html", document=document, row=row)
 
 
 @pages.post(f"{DOCUMENT_PATH}/publicera")
@@ -329,7 +329,7 @@ def publish(year: int, name: str) -> ViewResponse:
         service_args = {"document_id": document.id, "public": True}
         if not (is_answer and form.run_on_submit(sending.set_published, **service_args)):
             return form.render(
-                "reporting/annual_report/publish.html", found=document, finds=findings
+                "reporting/annual_report/publish.html", document=document, finds=findings
             )
     else:
         routes.run_document_service(sending.set_published, document, public=make_public)

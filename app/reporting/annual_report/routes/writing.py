@@ -67,11 +67,11 @@ def section(year: int, name: str, section_id: int) -> ViewResponse:
     form.text.flags.optional = not template.required
     return form.render(
         "reporting/annual_report/section.html",
-        found=document,
+        document=document,
         written=draft_section,
         usual=template,
         chapter=draft.chapter(draft_section),
-        told=_format_remarks(draft, draft_section),
+        section_remarks=_format_remarks(draft, draft_section),
         fields=list(draft.computed.fields.values()),
         others=[(other, *section_state(draft, other)) for other in draft.sections],
         pictures=contents.list_pictures(document, section_id),
@@ -113,7 +113,7 @@ def new_section(year: int, name: str) -> ViewResponse:
         return redirect_with_message(
             "Avsnittet är tillagt.", document, "section", section_id=added.id
         )
-    return form.render("reporting/annual_report/new_section.html", found=document)
+    return form.render("reporting/annual_report/new_section.html", document=document)
 
 
 @pages.route(f"{_SECTION_PATH}/ta-bort", methods=GET_POST)
@@ -149,7 +149,7 @@ def _render_confirmation(
     document: YearDocument, question: str, consequence: str, label: str
 ) -> ViewResponse:
     texts = {"question": question, "consequence": consequence, "label": label}
-    return render_template("reporting/annual_report/confirm.html", found=document, **texts)
+    return render_template("reporting/annual_report/confirm.html", document=document, **texts)
 
 
 @pages.post(f"{DOCUMENT_PATH}/ordning")
@@ -221,4 +221,4 @@ def checks(year: int, name: str) -> ViewResponse:
         check_form.key.id, check_form.text.id = f"key-{number}", f"text-{number}"
         check_form.text.label.field_id = check_form.text.id
         rows.append((check, check_form, bool(initial_values["text"])))
-    return form.render("reporting/annual_report/checks.html", found=document, rows=rows)
+    return form.render("reporting/annual_report/checks.html", document=document, rows=rows)

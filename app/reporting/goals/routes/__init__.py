@@ -260,7 +260,7 @@ def result(year: int, goal_id: int) -> ViewResponse:
         awaits=_ORIGIN_HINTS.get(yardstick.origin)
         if outcome.result == goals.NO_READING.words
         else "",
-        how=_INPUT_HINTS[yardstick.scale],
+        input_hint=_INPUT_HINTS[yardstick.scale],
     )
 
 
@@ -296,7 +296,7 @@ def make_final(year: int) -> ViewResponse:
     return form.render(
         "reporting/goals/final.html",
         year=year,
-        lacks=[
+        missing=[
             *_list_missing_inputs(plan, areas),
             *(remark for remark in remarks if "kind" not in remark),
         ],

@@ -91,7 +91,9 @@ def example(year: int, example_id: int) -> ViewResponse:
         example=row,
         parts=examples.PARTS,
         state=examples.STATE_TAGS[row.state],
-        found=examples.find_identifying_words(row.texts, queries.list_kommun_names(session)),
+        identifying_words=examples.find_identifying_words(
+            row.texts, queries.list_kommun_names(session)
+        ),
         office=actor.may(EDIT_GOALS),
         may_answer=row.state is ExampleState.ASKED and actor.person_id not in row.access.writers,
         has_colleague=bool(queries.list_eligible_readers(session, row, chair=False)),

@@ -75,7 +75,7 @@ def scb(year: int) -> ViewResponse:
     scb_figures, ages = queries.select_figures(saved, year)
     return render_template(
         "reporting/goals/equivalents.html",
-        shown=equivalents.build_exhibits(
+        exhibits=equivalents.build_exhibits(
             scb_figures, queries.list_kommun_names(session), year, ages
         ),
         months=equivalents.build_monthly_tables(scb_figures, year, ages),
@@ -133,7 +133,7 @@ def file(year: int, file_id: int) -> ViewResponse:
         year=year,
         file=row,
         contents=equivalents.build_contents_table(file_figures),
-        shown=equivalents.build_exhibits(
+        exhibits=equivalents.build_exhibits(
             file_figures,
             queries.list_kommun_names(session),
             equivalents.list_years(file_figures)[-1],

@@ -42,7 +42,9 @@ def _build_page_context(year: int, source_slug: str, group: str = "") -> dict[st
         (key, label, url_for("indicator_figures.type_in", group=key, **url_args))
         for key, label in _GROUPS.items()
     ]
-    return url_args | {
+    return {
+        "year": year,
+        "scope": source_slug,
         "source": _SOURCES[source_slug],
         "columns": COLUMNS,
         "tabs": [
@@ -99,7 +101,7 @@ def paste(year: int, whose: str) -> ViewResponse:
     return form.render(
         "reporting/indicators/paste.html",
         **_build_page_context(year, whose),
-        found=parsed,
+        parsed=parsed,
         stored=stored,
         labels=LABELS,
         surveyed=queries.list_surveyed_keys(session, year) if source is Source.OWN else (),
@@ -129,8 +131,8 @@ def type_in(year: int, whose: str, group: str) -> ViewResponse:
         "reporting/indicators/type.html",
         **_build_page_context(year, whose, group),
         word=_GROUPS[group],
-        asks=NATIONAL_QUESTIONS,
-        shown=list(COLUMNS) if group in entries.GROUPS_WITH_GENDER else [Gender.ALL],
+        national_questions=NATIONAL_QUESTIONS,
+        shown_genders=list(COLUMNS) if group in entries.GROUPS_WITH_GENDER else [Gender.ALL],
         surveyed=source is Source.OWN
         and queries.list_surveyed_keys(session, year).intersection(keys),
     )

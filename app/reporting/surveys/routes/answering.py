@@ -40,7 +40,7 @@ def build_questionnaire_context(
         "questions": questionnaire.questions,
         "intro": survey.intro,
         "languages": languages,
-        "say": wording.Translator(
+        "translate": wording.Translator(
             language, survey.translations.get(language.code, {}), list_secret_names(db.session())
         ),
         "words": wording.WORDS,
@@ -98,7 +98,9 @@ def _render_page(name: str, link: queries.Link, **context: Any) -> str:
 def unknown(_error: NotFound) -> ViewResponse:
     """Render a plain-language 404 page for an unknown survey link."""
     page = ui.render_partial(
-        "reporting/surveys/unknown.html", say=wording.Translator(wording.SWEDISH, {}), languages=()
+        "reporting/surveys/unknown.html",
+        translate=wording.Translator(wording.SWEDISH, {}),
+        languages=(),
     )
     return page, HTTPStatus.NOT_FOUND
 

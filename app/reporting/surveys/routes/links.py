@@ -114,7 +114,7 @@ def link(year: int, survey_id: int, link_id: int) -> ViewResponse:
         picture=segno.make(answer_url, error="m").svg_data_uri(scale=10, light="#fff"),
         overdue=domain.is_overdue(survey.last_day, clock.today()),
         sheets_in=counting.count_forms,
-        public_label=_format_public_label(invitation, context["say"]),
+        public_label=_format_public_label(invitation, context["translate"]),
         **context,
     )
 
@@ -153,17 +153,17 @@ def paper(year: int, survey_id: int, link_id: int) -> ViewResponse:
     texts = build_questionnaire_context(
         invitation.survey, queries.load_questionnaire(session, survey_id, invitation.group)
     )
-    label = _format_public_label(invitation, texts["say"])
+    label = _format_public_label(invitation, texts["translate"])
     context = documents.build_form_context(
         texts["questions"],
         texts["group"],
-        texts["say"],
-        about=f"{texts['say'].mask(invitation.survey.title)}: {label}",
+        texts["translate"],
+        about=f"{texts['translate'].mask(invitation.survey.title)}: {label}",
         intro=invitation.survey.intro,
         association=organisation.get_association(session),
         today=clock.today(),
     )
-    language = texts["say"].language
+    language = texts["translate"].language
     name = f"Enkät {year} {label} {'' if language is wording.SWEDISH else language.name}"
     content = files.render_document(session, ENKAT, context).content
     return download(

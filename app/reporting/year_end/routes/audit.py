@@ -74,7 +74,7 @@ def show(year: int) -> ViewResponse:
             session, documents.get(PaperKind.ANNUAL)
         ),
         papers=[routes.document_link(frozen[kind]) for kind in PaperKind if kind in frozen],
-        found=statements.build_closing_statements(session, year, overview=False)
+        statements=statements.build_closing_statements(session, year, overview=False)
         if booked or report
         else None,
         balances=book_tables.build_balances_table(booked) if booked else None,

@@ -77,7 +77,7 @@ def page(year: int, name: str) -> ViewResponse:
         name=name,
         tool=TOOLS[name],
         export=export,
-        lacks=[
+        missing=[
             {"text": text, "href": url_for(endpoint, year=year), "kind": "warning"}
             for text, endpoint in export.lacks
         ],
