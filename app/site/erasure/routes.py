@@ -79,7 +79,7 @@ def _handle_erasure_form(plan: queries.Plan) -> ViewResponse:
         plan=plan,
         preview=preview.build_preview(session, plan),
         recipients=list(notifications.list_recipients(session).values()),
-        has=accounts.load_second_factors(session, actor.user_id),
+        factors=accounts.load_second_factors(session, actor.user_id),
     )
 
 

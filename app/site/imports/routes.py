@@ -214,7 +214,7 @@ def _render_review(session: Session, move: Move, page: int) -> ViewResponse:
         "site/imports/review.html",
         move=move,
         kinds=KINDS,
-        shown={
+        views_by_part={
             part: views_by_part.get(part, [])
             for part, _ in drafting.list_parts_in_save_order(move)
             if part in views_by_part or part in parts_starting_here
@@ -399,7 +399,7 @@ def take_back(move_id: int) -> ViewResponse:
     return form.render(
         "site/imports/take_back.html",
         move=saved_import,
-        called=_format_import_name(saved_import),
+        import_name=_format_import_name(saved_import),
         reasons=undo.list_undo_blockers(db.session(), saved_import),
     )
 
@@ -416,4 +416,6 @@ def take_back_file(move_id: int, part_id: int) -> ViewResponse:
         return redirect_to(".move", move_id=move_id)
     if form.run_on_submit(undo.undo_file_import, move_id=move_id, part_id=part_id):
         return flash_and_redirect(f"Importen av {name} är ångrad.", ".move", move_id=move_id)
-    return form.render("site/imports/take_back.html", move=saved_import, called=name, reasons=[])
+    return form.render(
+        "site/imports/take_back.html", move=saved_import, import_name=name, reasons=[]
+    )

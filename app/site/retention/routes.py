@@ -117,7 +117,7 @@ def dispose(record_kind: str) -> ViewResponse:
         notes={str(item.id): item.note for item in items},
         has_more=len(items) == due.MAX_ITEMS,
         sha256=disposing.hash_items(key, items),
-        has=accounts.load_second_factors(session, actor.user_id),
+        factors=accounts.load_second_factors(session, actor.user_id),
     )
 
 

@@ -84,7 +84,7 @@ def index() -> ViewResponse:
     return render_template(
         _TEMPLATE,
         text=text,
-        asked=bool(words),
+        has_query=bool(words),
         hits=[_build_hit(kind, document, words) for kind, document in results.hits],
         announced=_search_announced_grants(words) if words and not actor and page == 1 else [],
         total=total,

@@ -191,7 +191,7 @@ def _render_decision_page(
         appeal=describe_paragraph_appeal(appeal_periods, meeting_row.meeting_id, number, today),
         last_day=period.last_day if period else None,
         today=today,
-        how=organisation.get_charter(session).how_to_appeal,
+        appeal_text=organisation.get_charter(session).how_to_appeal,
     )
 
 

@@ -53,7 +53,9 @@ def asked() -> ViewResponse:
 def answer(key: str) -> ViewResponse:
     """Show the confirm or unsubscribe button; mail scanners open the link too."""
     subscription = queries.find_subscription_by_key(db.session(), key)
-    page = render_template("site/public/answer.html", found=subscription, key=key, form=Form())
+    page = render_template(
+        "site/public/answer.html", subscription=subscription, key=key, form=Form()
+    )
     return page, HTTPStatus.OK if subscription else HTTPStatus.GONE
 
 
