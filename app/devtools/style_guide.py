@@ -94,7 +94,7 @@ def index() -> str:
         "devtools/stilguide.html",
         examples=style_examples,
         filled=_build_filled_form(),
-        wrong=_build_invalid_form(),
+        invalid_form=_build_invalid_form(),
         listed=_build_form([("body", "styrelsen")], prefix="lista-"),
         pages=_PAGES,
     )

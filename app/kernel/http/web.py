@@ -94,10 +94,12 @@ def init_app(app: Flask) -> None:
     app.register_error_handler(HTTPException, _handle_http_error)
     app.register_error_handler(CSRFError, _handle_csrf_error)
     app.register_error_handler(RequestEntityTooLarge, _handle_too_large)
-    app.register_error_handler(NotFound, lambda e: _render_error(404, why=str(e)))
+    app.register_error_handler(NotFound, lambda e: _render_error(404, explanation=str(e)))
     app.register_error_handler(EditConflict, _handle_conflict)
     app.register_error_handler(StaleDataError, lambda _e: _render_error(409))
-    app.register_error_handler(LimitReached, lambda e: _render_error(429, why=format_reasons(e)[0]))
+    app.register_error_handler(
+        LimitReached, lambda e: _render_error(429, explanation=format_reasons(e)[0])
+    )
     app.register_error_handler(DomainError, _handle_domain_error)
     app.register_error_handler(Exception, _handle_exception)
 
@@ -236,7 +238,7 @@ def _add_security_headers(response: Response) -> Response:
 def _render_error(code: int, *, status: int | None = None, **values: Any) -> ViewResponse:
     status = status or code
     if wants_json():
-        details = {"sentences": [values["why"]]} if values.get("why") else {}
+        details = {"sentences": [values["explanation"]]} if values.get("explanation") else {}
         return jsonify(error=status, **details), status
     values["reader"] = _viewer_role()
     if code in _ACCESS_DENIED_CODES:
@@ -353,7 +355,7 @@ def _handle_too_large(_error: RequestEntityTooLarge) -> ViewResponse:
     while remaining > 0 and (chunk := stream.read(min(remaining, 1 << 20))):
         remaining -= len(chunk)
     view = current_app.view_functions.get(request.endpoint or "")
-    return _render_error(413, why=getattr(view, "too_large", ""))
+    return _render_error(413, explanation=getattr(view, "too_large", ""))
 
 
 def _handle_conflict(error: EditConflict) -> ViewResponse:
