@@ -97,6 +97,7 @@ class Settings:
     secret_key: str
     storage_dir: Path
     production: bool = False
+    # Whether developer tools such as the style page are on; never in production.
     developer: bool = False
     base_url: str = "http://127.0.0.1:8000"
     smtp_host: str = ""
@@ -106,7 +107,9 @@ class Settings:
     smtp_security: str = "starttls"
     smtp_ca_file: str = ""
     mail_from: str = "klubba@localhost"
+    # The time that the clock starts from, for browser tests.
     clock: datetime | None = None
+    # The number of reverse proxies in front of the application.
     proxies: int = 0
     max_upload: int = 25 * 1024 * 1024
     seal: SealSettings = SealSettings()
@@ -201,6 +204,7 @@ def make_private_folder(folder: Path) -> None:
 
 
 def _read_database_url(env: Mapping[str, str]) -> str:
+    """Return DATABASE_URL, checked and with its driver; default to a SQLite file."""
     url = env.get("DATABASE_URL", "").strip() or f"sqlite:///{data_home(env) / 'klubba.sqlite3'}"
     for short_scheme in ("postgres://", "postgresql://"):
         if url.startswith(short_scheme):
@@ -214,6 +218,11 @@ def _read_database_url(env: Mapping[str, str]) -> str:
 
 
 def _read_secret_key(env: Mapping[str, str], *, production: bool) -> str:
+    """Return SECRET_KEY, or else the secret in the data folder, created if missing.
+
+    Production refuses a short or missing key. The exception is when KLUBBA_ENV is not exactly
+    "production" and a key or a secret file already exists.
+    """
     secret = env.get("SECRET_KEY", "")
     if len(secret) >= MIN_SECRET:
         return secret
@@ -344,6 +353,7 @@ def _read_oauth_settings(env: Mapping[str, str]) -> OAuthSettings:
 
 
 def _read_s3_settings(env: Mapping[str, str], *, production: bool) -> S3Settings | None:
+    """Return the validated S3 settings, or None if no S3 variable is set."""
     values = {
         name: env.get(name, "").strip()
         for name in (
@@ -423,7 +433,7 @@ def _read_smtp_security(env: Mapping[str, str], *, production: bool) -> str:
 
 
 def _read_clock_start(env: Mapping[str, str], *, production: bool) -> datetime | None:
-    """Return the time that the clock starts from, so that browser tests can move time."""
+    """Return the start time that browser tests set in KLUBBA_CLOCK; None in production."""
     value = env.get("KLUBBA_CLOCK")
     if not value or production:
         return None

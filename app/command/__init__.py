@@ -15,6 +15,7 @@ from app.command.summaries import SUMMARIES
 
 
 def _create_app() -> Flask:
+    """Create the application with garbage collection paused, then freeze its objects."""
     gc.disable()  # Loaded modules are never freed, so collecting only slows the start.
     try:
         from app import create_app  # noqa: PLC0415 -- the version must be told at once
@@ -35,12 +36,13 @@ class _Commands(FlaskGroup):
         listing.format_commands(ctx, formatter)
 
     def get_command(self, ctx: click.Context, name: str) -> click.Command | None:
+        """Look up a command; for a whole fleet, ``worker`` is the fleet's worker."""
         if name == "worker" and environment.is_whole_fleet(os.environ):
             return fleet.worker
         return super().get_command(ctx, name)
 
     def invoke(self, ctx: click.Context) -> Any:
-        """Run the command, reporting a disk or database outage as a one-line error."""
+        """Enter the ``--for`` association and run the command; report outages in one line."""
         environment.tidy(os.environ)
         with explain_outages():
             if (association := ctx.params.pop("association", None)) is not None:

@@ -27,7 +27,10 @@ _WARM_UP_ACTOR = Actor(user_id=0, person_id=0, name="", seats=frozenset({(Role.D
 
 
 def render_pages(app: Flask) -> list[str]:
-    """Return the paths that were rendered. No failure here keeps the server from starting."""
+    """Render the busiest pages, close the connections, and return the rendered paths.
+
+    No failure here keeps the server from starting.
+    """
     rendered = []
     try:
         rendered = [path for path in _list_paths(app) if _render(app, path)]
@@ -41,13 +44,17 @@ def render_pages(app: Flask) -> list[str]:
 
 
 def warm_up_forked_process(app: Flask) -> None:
-    """Let a forked web process open its connection, and copy the memory that a page writes to."""
+    """Render the overview page once in a forked web process, ignoring any error.
+
+    That opens the process's connection, and copies the memory that a page writes to.
+    """
     with suppress(Exception):  # ``render_pages`` has logged it
         if _PAGES[0] in _list_paths(app):
             _render(app, _PAGES[0])
 
 
 def _list_paths(app: Flask) -> list[str]:
+    """Return the paths of the pages to warm up; none before the association is set up."""
     with app.app_context(), db.new_session(read_only=True) as session:
         if organisation.find_page_head(session) is None:
             return []
@@ -60,7 +67,10 @@ def _list_paths(app: Flask) -> list[str]:
 
 
 def _render(app: Flask, path: str) -> bool:
-    """Call the view alone, so that nothing counts it as a visit."""
+    """Call the view as a stand-in director; return False if it refuses the request.
+
+    Only the view is called, so that nothing counts it as a visit.
+    """
     base_url = f"http://localhost{os.environ.get('SCRIPT_NAME', '')}"  # addresses get cached
     with app.app_context(), app.test_request_context(path, base_url):
         g._login_user = SessionUser("", _WARM_UP_ACTOR)  # noqa: SLF001 -- where Flask-Login looks first

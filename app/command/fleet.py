@@ -38,7 +38,10 @@ def enter_association(name: str) -> None:
 
 
 def _run_for(tenant: Tenant, arguments: Sequence[str]) -> int:
-    """Run a command in a process of its own, and print its lines with the association's name."""
+    """Fork and run a command for one association, and return its exit status.
+
+    Each line of output is printed with the association's name in front.
+    """
     from app.fleet.register import enter
 
     import_module("app.factory")  # once, instead of in every process

@@ -112,6 +112,7 @@ def _run_gunicorn(load_app: Callable[[], object]) -> None:
 
 
 def _run_web(app: Flask) -> None:
+    """Validate the settings, then serve the application with gunicorn."""
     from app.kernel.ops import startup  # noqa: PLC0415 -- the version must be told at once
 
     startup.validate_settings(app)
@@ -133,7 +134,7 @@ def _is_port_in_use(port: int) -> bool:
 
 
 def _serve(context: click.Context, app: Flask, port: int) -> int:
-    """Run until Ctrl-C, or until one of the two processes ends; returns the exit status."""
+    """Run web and worker until Ctrl-C or either ends; stop both and return the status."""
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     processes: list[BaseProcess] = []
     try:
@@ -159,7 +160,7 @@ def _serve(context: click.Context, app: Flask, port: int) -> int:
 
 
 def _fork_detached(processes: list[BaseProcess], work: Callable[[], object]) -> None:
-    """Fork a child that only this process stops: Ctrl-C does not reach it."""
+    """Fork a child that Ctrl-C does not reach, and append it to ``processes``."""
     stop_signals = {signal.SIGINT, signal.SIGTERM}
 
     def work_detached() -> None:

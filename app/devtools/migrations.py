@@ -31,7 +31,7 @@ _EMPTY: tuple[tuple[type[sa.types.TypeEngine[Any]], str], ...] = (
 
 
 class Undecidable(Exception):  # noqa: N818 -- an answer: a sentence for the one who asked
-    """No value suits the existing rows; the message says what to do instead."""
+    """The migration cannot be generated as asked; the message says what to do instead."""
 
 
 @comparators.dispatch_for("table")
@@ -177,7 +177,7 @@ def _list_table_risks(altered: ops.ModifyTableOps) -> Iterator[str]:
 def _split_table_changes(
     altered: ops.ModifyTableOps, models: sa.MetaData | None, notes: list[str]
 ) -> Iterator[ops.MigrateOperation]:
-    """Split a table's changes into nullable columns, backfill, and then constraints."""
+    """Split a table's changes into nullable columns, backfill and constraints; add notes."""
     table = altered.table_name
     first = [s for s in altered.ops if isinstance(s, ops.AddColumnOp | ops.DropConstraintOp)]
     rest = [step for step in altered.ops if step not in first]
@@ -225,6 +225,7 @@ def _split_table_changes(
 
 
 def _require_backfillable(column: sa.Column[Any]) -> None:
+    """Raise Undecidable unless one value in the new column suits all existing rows."""
     name = f"{column.table.name}.{column.name}"
     advice = (
         "Let it be empty (Mapped[… | None]); fill it and forbid the empty in later migrations "
@@ -279,7 +280,7 @@ def _choose_backfill_value(
 
 
 def _format_sql_literal(column: sa.Column[Any], value: Any) -> str:
-    """Write a value in SQL as both databases take it, in a text where ":name" is a parameter."""
+    """Format a value as a SQL literal for both databases, escaping ":name" parameters."""
     if isinstance(column.type, sa.Boolean):
         return str(value).lower()
     kind: sa.types.TypeEngine[Any] = column.type

@@ -90,7 +90,7 @@ HANDBOOK_PICTURES = (
 
 
 def main() -> None:
-    """Regenerate every screenshot."""
+    """Regenerate the README's screenshots, or the handbook's if the argument says so."""
     parser = argparse.ArgumentParser()
     parser.add_argument("target", nargs="?", choices=("readme", "handbook"), default="readme")
     take = (
@@ -183,7 +183,7 @@ def _take_handbook_pictures(chromium: Browser, address: str) -> None:
 
 
 def _decide_first_paragraphs(page: Page) -> None:
-    """Take the first §§ as they were proposed, so that the page shows what is done."""
+    """Decide the first two §§ as proposed, so that the editor shows some progress."""
     page.goto(f"/sammantraden/{TODAY.date()}/protokoll/skriv")
     for _ in range(2):
         with page.expect_navigation():

@@ -44,7 +44,7 @@ class SeedInitiative:
 
     @property
     def ore(self) -> int:
-        """Return everything that is applied for, in öre."""
+        """The total amount applied for, in öre."""
         return sum(amount for _, amount in self.kronor) * 100
 
 

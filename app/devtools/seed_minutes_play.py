@@ -72,7 +72,7 @@ def _add_annex(cast: Cast, meeting: Meeting, paragraph: SeedParagraph, item: Age
 
 
 def mark_summoned(cast: Cast, meeting: Meeting) -> None:
-    """Take a meeting that has its agenda past the summons, without sending any mail."""
+    """Move a meeting to the summoned state without sending any e-mail."""
     facts = MeetingFacts(items=len(seed.PARAGRAPHS), recipients=len(seed.ATTENDANCE))
     agenda_services.transition_meeting(
         **cast.on(meeting), event=MeetingEvent.SUMMON, sentence="skickade kallelsen", facts=facts
@@ -88,7 +88,7 @@ def hold_meeting(cast: Cast, meeting: Meeting) -> None:
 
 
 def mark_attendance(cast: Cast, meeting: Meeting) -> None:
-    """Mark the whole roster with its exceptions, and who attests."""
+    """Record the seeded attendance, guests, late arrivals, chair, secretary and attesters."""
     meeting_args, attendance_ids = cast.on(meeting), cast.attendance(meeting)
     rows = queries.list_paragraphs(cast.session, meeting.id)
     paragraph_ids = {number: row.id for number, row in enumerate(rows, seed.CONTINUE_FROM + 1)}

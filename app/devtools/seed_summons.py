@@ -58,9 +58,9 @@ def plan_meeting(
     held_on: date = HELD_ON,
     cases: Mapping[str, int] = MappingProxyType({}),
 ) -> Meeting:
-    """Plan the meeting with its whole agenda and its annexes; nothing is sent.
+    """Create the meeting with its agenda and annexes, opening any missing cases.
 
-    ``cases`` holds the ids of cases that there are already, by heading; the others are opened.
+    Nothing is sent. ``cases`` holds the ids of existing cases, by heading.
     """
     meeting = services.create_meeting(
         session,

@@ -21,7 +21,7 @@ def get_database_name(association: str) -> str:
 
 
 def build_url(admin_url: str, association: str) -> URL:
-    """Return the address of a new role and database on the administrator's server."""
+    """Build the URL, with a random password, of a new database on the admin's server."""
     try:
         url = make_url(admin_url)
     except (ArgumentError, ValueError):

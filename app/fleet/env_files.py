@@ -15,7 +15,10 @@ _COMMENT = re.compile(r"\s+#.*")
 
 
 class BadLineError(SettingsError):
-    """Never quotes the line, which may be secret. ``values`` are those of the other lines."""
+    """A line is not ``NAME=value``. ``values`` holds those of the other lines.
+
+    The message never quotes the line, which may be secret.
+    """
 
     def __init__(self, path: Path, number: int, values: dict[str, str]) -> None:
         super().__init__(f"{path}, rad {number}: skriv raden som NAMN=värde.")
@@ -47,7 +50,7 @@ def read_env_file(path: Path) -> dict[str, str]:
 
 
 def tidy(values: Mapping[str, str]) -> dict[str, str]:
-    """Return a copy that is read as an environment is, so that empty variables are unset."""
+    """Return a copy cleaned by ``environment.tidy``, which also drops empty settings."""
     copy = dict(values)
     environment.tidy(copy)
     return copy

@@ -21,6 +21,7 @@ _OPERATOR_VARIABLES = environment.PROCESS_VARIABLES | {
 
 
 def _select_portable(values: Mapping[str, str]) -> dict[str, str]:
+    """Keep the settings that follow an association: not the operator's, and not S3's."""
     return {
         name: value
         for name, value in env_files.tidy(values).items()
@@ -46,7 +47,7 @@ def write_settings(tenant: Tenant, tenant_variables: Mapping[str, str], folder: 
 
 
 def read_settings(folder: Path) -> dict[str, str]:
-    """Return the variables of a handover. Those that name files can lead only into its folder."""
+    """Return a handover's variables, with key file paths confined to its folder."""
     if not (folder / SETTINGS).is_file():
         raise SettingsError(f"{folder} saknar {SETTINGS}. Ange mappen som fleet leave skapade.")
     values = _select_portable(env_files.read_env_file(folder / SETTINGS))

@@ -16,7 +16,10 @@ log = logging.getLogger(__name__)
 
 
 def load_apps(tenants: Iterable[Tenant], *, pool_size: int, serving: bool) -> dict[str, Flask]:
-    """Return the applications by name. ``serving`` adds the checks that a web server makes."""
+    """Create the applications by name, logging and skipping any that cannot start.
+
+    ``serving`` adds the checks that a web server makes.
+    """
     apps = {}
     for tenant in tenants:
         context = {"association": tenant.name}
@@ -30,6 +33,7 @@ def load_apps(tenants: Iterable[Tenant], *, pool_size: int, serving: bool) -> di
 
 
 def _load_app(tenant: Tenant, *, pool_size: int, serving: bool) -> Flask:
+    """Create an application and check its schema; if serving, settings and templates too."""
     settings = replace(tenant.require_settings(), pool_size=pool_size)
     app = create_app(settings)
     with app.app_context():

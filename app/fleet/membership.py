@@ -45,7 +45,10 @@ class Newcomer:
 
 
 def add(register: Register, newcomer: Newcomer, run: RunCommand) -> Tenant:
-    """Create everything and write the association's file last. A failure removes what was made."""
+    """Create an association's folder, database and settings file; undo all on failure.
+
+    The settings file is written last.
+    """
     name = newcomer.name
     if not NAME.fullmatch(name) or name == COMMON:
         raise SettingsError(f"Namnet {name} går inte att använda. {NAME_RULE}")
@@ -77,6 +80,7 @@ def add(register: Register, newcomer: Newcomer, run: RunCommand) -> Tenant:
 
 
 def _check_newcomer(register: Register, name: str, tenant_variables: Mapping[str, str]) -> Tenant:
+    """Build the new tenant, refusing bad settings and resources shared with another."""
     *_, tenant = flag_shared_resources(
         [*register.list_tenants(), register.build_tenant(name, tenant_variables)]
     )
@@ -153,6 +157,7 @@ def _closing(file: Path) -> Iterator[Path]:
 
 
 def _lock_exclusively(descriptor: int) -> None:
+    """Wait up to ``_DRAIN_SECONDS`` for an exclusive file lock, or raise SettingsError."""
     deadline = time.monotonic() + _DRAIN_SECONDS
     while time.monotonic() < deadline:
         try:

@@ -51,7 +51,7 @@ class Tenant:
 
     @contextmanager
     def hold_open(self) -> Iterator[None]:
-        """Make ``fleet leave`` wait for the block. Raises ClosedError if it has begun."""
+        """Make ``fleet leave`` wait for the block; raise ClosedError if leaving has begun."""
         with ExitStack() as stack:
             try:
                 descriptor = os.open(self.file, os.O_RDONLY)
@@ -125,7 +125,10 @@ class Register:
             return Tenant(name, file, problem=error.message)
 
     def build_tenant(self, name: str, tenant_variables: Mapping[str, str]) -> Tenant:
-        """Combine an association's own variables with the common ones; an empty one unsets."""
+        """Build a tenant from its own and the common variables; errors become its problem.
+
+        An empty variable of its own unsets the common one.
+        """
         tenant_variables = {
             key: value
             for key, value in tenant_variables.items()
@@ -181,6 +184,7 @@ def flag_shared_resources(tenants: Iterable[Tenant]) -> list[Tenant]:
 
 
 def _list_resources(tenant: Tenant) -> Iterator[tuple[str, object]]:
+    """Yield (Swedish label, identity) for each resource that tenants must not share."""
     if tenant.host:
         yield "värdadress (KLUBBA_URL)", tenant.host
     if not (settings := tenant.settings):
@@ -197,6 +201,7 @@ def _list_resources(tenant: Tenant) -> Iterator[tuple[str, object]]:
 
 
 def _identify_database(database_url: str) -> object:
+    """Return a key for comparing databases: the SQLite path, or host, port and name."""
     url = make_url(database_url)
     if url.get_backend_name() == "sqlite":
         return Path(url.database or "").resolve()

@@ -43,6 +43,7 @@ class Status:
 
 
 def read_status(tenant: Tenant) -> Status:
+    """Load the association's application and read its status; errors become its problem."""
     status = Status(tenant.name, tenant.host)
     try:
         app = create_app(tenant.require_settings())
@@ -66,6 +67,7 @@ def _read_backup_time() -> datetime | None:
 
 
 def _read_database(status: Status) -> Status:
+    """Return the status with schema, heartbeat, oldest unsent e-mail and size filled in."""
     problem = schema.find_problem(db.engine().execution_options(readonly=True))
     status = replace(status, problem=str(problem or ""))
     if db.missing_sqlite_path(db.engine()):
@@ -109,7 +111,7 @@ def _format_cells(status: Status) -> tuple[str, ...]:
 
 
 def format_prometheus(statuses: Sequence[Status]) -> str:
-    """A figure that is not known is left out rather than given as 0."""
+    """Format the statuses as Prometheus gauges, omitting figures that are unknown."""
     up = {status.name: int(not status.problem) for status in statuses}
     sizes = {status.name: status.size for status in statuses if status.size is not None}
     lines = [

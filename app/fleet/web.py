@@ -31,6 +31,7 @@ class _Site:
         self.admit = admission.Admission(self._answer)
 
     def _answer(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
+        """Serve a request and note the time; answer 404 if the association has left."""
         self.used_at = time.monotonic()
         try:
             with self.tenant.hold_open():
@@ -40,7 +41,10 @@ class _Site:
 
 
 class Dispatcher:
-    """An unknown host gets 404, never a default. An association that could not start gets 503."""
+    """Routes each request to the association that has its host name.
+
+    An unknown host gets 404, never a default. An association that could not start gets 503.
+    """
 
     def __init__(self, tenants: Sequence[Tenant]) -> None:
         # All are created now, not at their first request: a notice board is watched also when
@@ -65,7 +69,7 @@ class Dispatcher:
         return refusal(environ, start_response)
 
     def start_watching(self, listening: socket.socket) -> None:
-        """Start a web process's background threads."""
+        """Start the threads that watch notice boards and close idle database connections."""
         watch_boards(list(self.apps.values()), listening)
         threading.Thread(target=self._close_idle_forever, name="idle", daemon=True).start()
 

@@ -51,6 +51,7 @@ class _Task:
     thread: threading.Thread | None = field(default=None, repr=False)
 
     def is_due(self, now: float, changed_at: float) -> bool:
+        """Whether the task is idle and its interval or back-off since last start is over."""
         if self.thread and self.thread.is_alive():
             return False
         if self.interval is not None:
@@ -86,6 +87,7 @@ class _Loop:
         ]
 
     def run(self, delay: float) -> None:
+        """Resume postponed e-mail, then poll for changes and start tasks until stopped."""
         stop = self._fleet.stop
         stop.wait(delay)
         self._call(partial(worker.run_in_transaction, outbox.resume_postponed))
@@ -100,7 +102,10 @@ class _Loop:
             self._mark, self._changed_at = mark, time.monotonic()
 
     def _run_checks(self) -> None:
-        """Check again soon after a failure, so that its warning goes when it has been fixed."""
+        """Run and save the health checks, and schedule the next run.
+
+        It comes sooner after a failure, so that the warning goes once the fault is fixed.
+        """
         self._checks.interval, self._check_gap = self._check_gap, _CHECK_INTERVAL
         is_stopped = bool(conditions.filter_stopped(heartbeat.run_checks_and_save()))
         self._failed_checks = self._failed_checks + 1 if is_stopped else 0
@@ -121,7 +126,7 @@ class _Loop:
                 self._call(task.work)
 
     def _call(self, work: Callable[[], object]) -> bool:
-        """Return whether the work was done; a failure is logged."""
+        """Run work in the association's context; return False if it failed or has left."""
         with suppress(ClosedError), self._tenant.hold_open(), self._app.app_context():
             time_limits.use(time_limits.WORKER)
             return worker.run_logging_errors(work)
@@ -129,6 +134,7 @@ class _Loop:
 
 
 def _run_periodic_tasks() -> None:
+    """Run each periodic task but the heartbeat in its own transaction, logging errors."""
     for subscriber in worker.periodic_tasks:
         if subscriber is not heartbeat.record_worker_alive:  # it has its own interval
             worker.run_logging_errors(partial(worker.run_in_transaction, subscriber))
@@ -148,6 +154,7 @@ class FleetWorker:
         ]
 
     def get_slots(self, kind: object) -> threading.Semaphore:
+        """Return the semaphore that limits how many associations do this work at once."""
         return self._slots.setdefault(kind, threading.Semaphore(_SLOTS))
 
     def run(self) -> None:

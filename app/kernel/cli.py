@@ -80,6 +80,7 @@ def verify(as_json: bool, head: str) -> None:  # noqa: FBT001 -- click gives it 
 
 
 def _check_external_seal(head: str, seal_hashes: set[str]) -> tuple[audit_chain.Finding, ...]:
+    """Return a finding if the externally stored hash is given but is not in the chain."""
     # Paper and pages print the hash in groups, so it may be typed with spaces.
     if not head or "".join(head.split()).lower() in seal_hashes:
         return ()
@@ -168,7 +169,7 @@ def backup_command(target: Path | None, allow_missing: bool) -> None:  # noqa: F
 
 
 def _list_unset_variables(config: Settings) -> list[str]:
-    """Return the unset variables that would say which installation is meant.
+    """Return the unset database and storage variables; none if KLUBBA_HOME is set.
 
     A timer often starts a command without the server's environment.
     """
@@ -251,7 +252,10 @@ def copy_database(url: str) -> None:
 
 
 def _verify_copy(session: Session, seal: str, problems: Sequence[CheckResult] = ()) -> None:
-    """Verify a restored or copied database, print the findings, and exit 1 if any."""
+    """Verify a copy's audit chain and newest seal, and exit 1 if either is wrong.
+
+    ``problems`` are printed too, but do not change the exit status.
+    """
     report = audit_chain.verify(session)
     for finding in report.findings:
         click.echo(f"FEL {finding.place}: {finding.sentence}")

@@ -73,10 +73,12 @@ class User(Base):
 
     @property
     def bound_issuers(self) -> set[str]:
+        """The issuers of the outside identities that are accepted and have not ended."""
         return {binding.issuer for binding in self.bindings if binding.accepted_at}
 
     @property
     def has_only_bindings(self) -> bool:
+        """Whether the login has no password but an outside identity, even a pending one."""
         return self.password_hash is None and bool(self.bindings)
 
     @hybrid_property

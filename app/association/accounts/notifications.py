@@ -35,7 +35,7 @@ def replace_token(body: str, token: str) -> str:
 
 
 def queue_invitation(session: Session, invitation: Invitation, *, link: str, by: str) -> None:
-    """The e-mail holds the only copy of the link."""
+    """Queue the invitation e-mail, which holds the only copy of the link."""
     email = render_email(
         "association/accounts/email/invitation.txt",
         association=queries.get_sender_name(session),
@@ -48,7 +48,7 @@ def queue_invitation(session: Session, invitation: Invitation, *, link: str, by:
 
 
 def queue_password_reset(session: Session, invitation: Invitation, token: str) -> None:
-    """The e-mail holds the only copy of the link."""
+    """Queue the password reset e-mail, which holds the only copy of the link."""
     email = render_email(
         "association/accounts/email/password_reset.txt",
         association=queries.get_sender_name(session),
@@ -106,6 +106,7 @@ def queue_identity_unlinked(session: Session, identity: OutsideIdentity, *, by: 
 
 
 def queue_no_password(session: Session, user: User, providers: list[str]) -> None:
+    """Queue an e-mail saying that the login has no password, naming its providers."""
     email = render_email(
         "association/accounts/email/no_password.txt",
         association=queries.get_sender_name(session),

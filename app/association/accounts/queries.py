@@ -61,6 +61,7 @@ class PersonRow:
 
     @property
     def addresses(self) -> set[str]:
+        """The person's e-mail addresses in the register and the login, in lower case."""
         return {self.email.lower(), self.login_email or ""} - {""}
 
     @property
@@ -72,6 +73,7 @@ class PersonRow:
 
     @property
     def label_suffix(self) -> str:
+        """The description in parentheses for a namesake or self-registered person, or ""."""
         return f" ({self.description})" if self.has_namesake or self.self_registered else ""
 
     @property
@@ -109,10 +111,14 @@ class OpenSession:
     opened_with: ProviderKind | None = None  # None: a password
 
     def is_fresh(self, now: datetime) -> bool:
+        """Whether the session was opened within ``FRESH_LOGIN``."""
         return now - self.created_at <= domain.FRESH_LOGIN
 
     def refuse_after_eid(self) -> None:
-        """BankID's terms forbid using it to issue another means of login ("ID-växling")."""
+        """Raise DomainError if the session was opened with an e-ID.
+
+        BankID's terms forbid using it to issue another means of login ("ID-växling").
+        """
         if self.opened_with is ProviderKind.EID:
             raise DomainError("outside.opened_with_eid")
 
@@ -197,7 +203,7 @@ def get_user(session: Session, user_id: int) -> User:
 
 
 def find_open_session(session: Session, token: str, *, now: datetime) -> OpenSession | None:
-    """Return the valid session for a token, in one query; None if unknown or expired."""
+    """Return a token's session; None if unknown, expired, revoked or its login is closed."""
     statement = _select_open_session(
         token_hash=domain.hash_token(token),
         opened_after=now - domain.ABSOLUTE_LIFE,
@@ -280,7 +286,7 @@ def _select_previous_login(*, user_id: int) -> Statement:
 
 
 def find_invitation(session: Session, token: str) -> Invitation | None:
-    """Return the invitation for a token with its login and person, whatever its state.
+    """Find and lock the invitation for a token, in any state, with its login and person.
 
     In a writing transaction the row is locked, so that a link is used only once.
     """
@@ -383,7 +389,7 @@ def list_interventions(
 
 
 def get_sender_name(session: Session) -> str:
-    """Return the issuer name shown in login e-mails and authenticator apps."""
+    """Return the association's name, or "Klubba", for e-mails and authenticator apps."""
     head = organisation.find_page_head(session)
     return head.name if head and head.name else "Klubba"
 
@@ -431,16 +437,18 @@ def _select_bindings() -> Select[OutsideIdentity]:
 
 
 def find_binding(session: Session, issuer: str, subject: str) -> OutsideIdentity | None:
+    """Return the unended binding of an outside identity, accepted or pending, or None."""
     return session.scalar(_select_bindings().filter_by(issuer=issuer, subject=subject))
 
 
 def get_binding(session: Session, person_id: int, binding_id: int) -> OutsideIdentity:
+    """Return one of a person's unended bindings; raises NotFound."""
     of_person = OutsideIdentity.user.has(person_id=person_id)
     return db.or_404(session.scalar(_select_bindings().filter_by(id=binding_id).where(of_person)))
 
 
 def list_waiting_bindings(session: Session) -> Sequence[OutsideIdentity]:
-    """List the e-IDs whose names the office has to compare."""
+    """List the bindings that await the office's approval; none without any provider."""
     if not list_providers():
         return ()
     return session.scalars(_select_bindings().filter_by(accepted_at=None)).all()

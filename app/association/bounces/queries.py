@@ -21,6 +21,7 @@ def list_undelivered(session: Session, *, limit: int) -> list[OutboxMessage]:
 
 
 def count_undelivered(session: Session) -> int:
+    """Count the recent undelivered e-mails that await a decision."""
     statement = _select_undelivered_count(since=clock.now() - outbox.UNDELIVERED_MAX_AGE)
     return db.fetch_rows(session, statement).scalar() or 0
 

@@ -105,7 +105,7 @@ class Setting(Base):
 
 
 class ParagraphPattern(Base):
-    """How the § numbers of a body read from a year on, where not as the association's own (NUM)."""
+    """A body's own § number format from a year on, overriding the default (rule NUM)."""
 
     __tablename__ = "paragraph_pattern"
     __table_args__ = (

@@ -51,6 +51,7 @@ class PageHead(NamedTuple):
         return frozenset(map(Feature, self.hidden_features))
 
     def uses(self, feature: str) -> bool:
+        """Return whether a feature is turned on."""
         return Feature(feature) not in self.hidden
 
 
@@ -151,7 +152,7 @@ def _not_ended_before(
 
 
 def list_members(session: Session, day: date | None = None) -> Sequence[MemberOrganisation]:
-    """Return the member organisations in their own order; with a day, those that remain on it."""
+    """Return the members in list order; with a day, those that had not left before it."""
     statement = select(MemberOrganisation).where(_not_ended_before(MemberOrganisation.left_on, day))
     return session.scalars(
         statement.order_by(MemberOrganisation.position, MemberOrganisation.id)
@@ -263,7 +264,7 @@ def list_body_seats(session: Session, *, body_id: int) -> list[SeatRow]:
 
 
 def list_meeting_seats(session: Session, day: date) -> list[SeatRow]:
-    """Return the past, present and coming seats of the board and the committees of a day."""
+    """Return all seats ever of the board and committees that have not ended by a day."""
     return db.fetch_all(session, SeatRow, _select_meeting_seats(day=day))
 
 
@@ -323,9 +324,10 @@ def get_person_roles(
 
 
 def load_seats(session: Session, actor: Actor, day: date) -> Actor:
-    """Return the actor with the seats of a day, from which all rights follow; one statement.
+    """Return a copy of the actor with a day's seats, coming board seats and committees.
 
-    A group that prepares has members only: its chair is no chair of the board.
+    All rights follow from these, and one statement loads them. Every seat in a preparatory group
+    counts as a plain member's, so its chair is no chair of the board.
     """
     current_seats, coming_seats, committee_ids = set(), set(), set()
     for row in db.fetch_rows(session, _select_person_seats(person_id=actor.person_id, day=day)):
@@ -346,6 +348,7 @@ def load_seats(session: Session, actor: Actor, day: date) -> Actor:
 
 @prepared
 def _select_person_seats(*, person_id: int, day: date) -> Statement:
+    """Select a person's current and future seats as of a day."""
     return (
         select(Seat.role, Seat.body_id, Body.kind, Seat.valid_from, Seat.valid_to)
         .outerjoin(Body, Body.id == Seat.body_id)

@@ -217,6 +217,7 @@ class People(_Keyed):
         return build_row_schema(PERSON, key=self.shape)
 
     def _map_keys_by_id(self, file: Exporter) -> dict[int, str]:
+        """Map referenced people to unique slugs, cached; reject two identical people."""
         keys_by_id: dict[int, str] = file.cache[self]
         if not keys_by_id:
             ids = set(file.referenced_ids(self))
@@ -473,6 +474,7 @@ def _serialize_version(file: Exporter, version: FileVersion, part: FilePart = VE
 
 
 def _store_version(file: Importer, document: Document, exported: Json) -> FileVersion:
+    """Add a file version row for an exported file, and put its bytes in storage."""
     content = decode_base64(exported["content"]) or b""
     columns = {"number": 1, "edited_by_hand": False} | deserialize_row(VERSION, exported)
     columns |= {"sha256": hashlib.sha256(content).hexdigest(), "size": len(content)}

@@ -178,7 +178,7 @@ def _select_latest_records(*, case_ids: Sequence[int]) -> Statement:
 
 
 def count_cases(session: Session, *conditions: ColumnElement[bool]) -> tuple[int, ...]:
-    """Count the cases that match each condition."""
+    """Count the unvoided cases that match each condition, one count per condition."""
     counts = (
         select(func.count(Case.id)).where(condition, _CASE_NOT_VOIDED) for condition in conditions
     )
@@ -220,6 +220,7 @@ def _select_cases(
 def _build_filter_conditions(
     session: Session, case_filter: CaseFilter
 ) -> Iterator[ColumnElement[bool]]:
+    """Yield a condition per search word, on cases and records, and one for lateness."""
     for word in search_terms.split_query(resolve_search_text(session, case_filter.text)):
         in_record = text_search.contains_any_spelling(
             session, word, Record.content, Record.counterpart
@@ -232,7 +233,7 @@ def _build_filter_conditions(
             .where(Record.case_id == Case.id, _RECORD_NOT_VOIDED, in_record)
             .exists(),
         )
-    if case_filter.late:  # which the database cannot see by itself
+    if case_filter.late:  # Lateness is counted in working days, which SQL cannot do.
         yield Case.id.in_(_count_late_records(session))
 
 
@@ -265,6 +266,7 @@ def _count_late_records(session: Session, case_ids: Sequence[int] | None = None)
 
 
 def _select_possibly_late(case_ids: Sequence[int] | None) -> Statement:
+    """Select the unimported in- and outgoing records registered after their date."""
     statement = select(
         Record.case_id, Record.direction, Record.dated, Record.registered_at
     ).where(  # the database sorts out what cannot be late; working days are counted here
@@ -342,7 +344,7 @@ def list_records_by_ids(session: Session, ids: Collection[int]) -> Sequence[Reco
 def find_case_in_use(
     session: Session, case_ids: Collection[int], record_ids: Collection[int]
 ) -> Case | None:
-    """Return a case that holds other records than these, or that anything else points at."""
+    """Return a case that blocks voiding: it has other records or is referenced."""
     others = select(Record.case_id).where(_RECORD_NOT_VOIDED, Record.id.not_in(record_ids))
     used = [others, *_select_references(Case)]
     cited = select(Record.case_id).where(

@@ -296,6 +296,7 @@ def mark_record(case_id: int, serial: int) -> ViewResponse:
 
 
 def _handle_mark_form(case: Case, record: Record | None) -> ViewResponse:
+    """Show the secrecy mark form, or set or remove a mark; may unpublish minutes."""
     form = MarkForm.for_marked(record or case, organisation.get_association(db.session()).name)
     target: dict[str, Any] = {"case_id": case.id, "serial": record and record.serial}
     if request.form.get("do") == "unmark":

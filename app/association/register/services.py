@@ -224,6 +224,7 @@ def adopt_cases(
 
 
 def _add_earlier_case(session: Session, actor: Actor | None, earlier: domain.EarlierCase) -> Case:
+    """Add an imported case with its records, closing it if it was closed."""
     case = Case(
         number=earlier.number,
         heading=earlier.heading,
@@ -366,7 +367,7 @@ def register_record(
     moved_in: bool = False,
     is_public: bool = False,
 ) -> Record:
-    """Register a record in a case with its statutory facts and files (rule O2); dated today.
+    """Register a record with its facts and files in a case (rule O2); today by default.
 
     What is ``moved_in`` was registered elsewhere first, and is not late here. Set ``is_public``
     only for a content without typed words: the public register shows it unreviewed.
@@ -434,6 +435,7 @@ def _add_record(
     moved_in: bool = False,
     serial: int | None = None,
 ) -> Record:
+    """Add and audit a record, allocating the case's next serial unless one is given."""
     record = Record(
         case=case,
         serial=serial or counters.allocate(session, _build_record_counter_name(case)),
@@ -460,7 +462,9 @@ def _add_record(
 def correct_record(
     session: Session, *, actor: Actor | None, case_id: int, serial: int, facts: domain.RecordFacts
 ) -> None:
-    """Change a record's statutory facts. The log names the fields and keeps no earlier wording.
+    """Change a record's facts; new content retitles its files and makes it non-public.
+
+    The log names the fields and keeps no earlier wording.
 
     Raises:
         DomainError: as :func:`register_record`; ``registry.record_erased``.
@@ -553,6 +557,7 @@ def void_imported(
 
 
 def _parse_serials(session: Session, cases: Sequence[Case]) -> list[tuple[int, int]]:
+    """Return (year, serial) for the case numbers that match the own or a foreign pattern."""
     pattern = organisation.get_charter(session).case_pattern
     parsed = (
         domain.parse_case_number(pattern, case.number)
@@ -576,7 +581,9 @@ def mark_case(
     serial: int | None = None,
     unpublish: bool = False,
 ) -> None:
-    """Mark a case, or its record with a serial, as possibly confidential (rule O3).
+    """Mark a case or a record as confidential (rule O3), optionally unpublishing minutes.
+
+    With ``serial``, that record is marked instead of the case.
 
     Raises:
         DomainError: on ``provision``, ``authority`` or ``marked_on``.

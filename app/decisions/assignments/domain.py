@@ -26,7 +26,7 @@ SENTENCES = {
     "redovisades.",
     "commission.no_case": "Paragrafen hör inte till något ärende. Redovisa utan att registrera.",
 }
-# So long before the last day a commission is put in the queue for the meeting that comes then.
+# A commission is queued for a meeting this long before its due date.
 QUEUE_LEAD_TIME = timedelta(days=21)
 
 
@@ -88,6 +88,7 @@ class CommissionRow:
 
     @property
     def clause(self) -> str:
+        """The att-sats that gives the commission."""
         return format_commission_clause(self.to_words, self.what, self.due_on)
 
     @property

@@ -104,7 +104,7 @@ def _select_unreported() -> db.Statement:
 
 
 def list_due_unqueued(session: Session, today: date) -> list[CommissionRow]:
-    """Return the commissions due before long that have not been put in a queue for a meeting."""
+    """List the attested, unreported commissions due within 21 days and not yet queued."""
     source = literal(_SOURCE) + cast(Commission.id, String)
     return list_commissions(
         session,

@@ -89,6 +89,7 @@ def give_commission(
 
 
 def _resolve_assignee(session: Session, to_words: str, person_id: int | None) -> str:
+    """Return the given wording, or else the person's name, or ""."""
     wording = " ".join(to_words.split())
     if wording or person_id is None:
         return wording
@@ -122,7 +123,10 @@ def remove_commission(session: Session, *, actor: Actor, commission_id: int) -> 
 
 
 def check_commission_clauses(session: Session, facts: MinutesFacts) -> list[Problem]:
-    """Refuse the lock while a commission from an earlier release lacks its exact att-sats."""
+    """List a problem for each commission whose exact att-sats is missing from its §.
+
+    This blocks the lock, and concerns commissions from an earlier release.
+    """
     return [
         paragraph.problem(
             "assignment_not_said",
@@ -179,6 +183,7 @@ def report_commission(
 
 
 def _check_report(row: CommissionRow, text: str, reported_on: date, *, register: bool) -> None:
+    """Require an attested, unreported commission, a text, a valid date and any case."""
     if not row.stands:
         raise DomainError("commission.waits")
     if row.reported_on is not None:

@@ -30,7 +30,7 @@ def describe_occasion(summons: Mapping[str, Any]) -> str:
 
 
 def format_notice(*, association: str, body_name: str, occasion: str, address: str) -> str:
-    """Return the text for a notice board; ``address`` is the proposal's, when it has one."""
+    """Format the notice board text; ``address`` is the proposal's URL, or ""."""
     proposal = f"finns på {address}" if address else "finns hos förbundets kansli."
     return (
         f"{association}\n{body_name} sammanträder {occasion}.\n"

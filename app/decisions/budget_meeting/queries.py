@@ -24,7 +24,7 @@ def get_announced_occasion(session: Session, meeting: Meeting) -> str:
 
 
 def list_boards(session: Session, day: date) -> list[NoticeBoard]:
-    """Return the boards in force that a person posts on; the digital one shows every summons."""
+    """List the physical notice boards of the association and of members with board duty."""
     owners = {
         None,
         *(member.id for member in organisation.list_members_with_board_duty(session, day)),
@@ -64,7 +64,7 @@ def _select_unposted_meetings(*, today: date) -> db.Statement:
 
 
 def list_proposal_annexes(session: Session, meeting: Meeting) -> list[agenda_queries.AnnexRow]:
-    """Return the budget items' annexes as the summons sent them, but for what may be secret."""
+    """List the budget items' annexes as sent with the summons, except withheld ones."""
     summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
     papers = agenda_queries.find_sent_papers(session, meeting)
     if summons is None or papers is None:

@@ -37,7 +37,7 @@ def build_notice_text(session: Session, meeting: Meeting, occasion: str) -> str:
 
 
 def on_summons_sent(session: Session, actor: Actor | None, meeting: Meeting) -> None:
-    """Announce a public meeting, again when its time or place is new, or call it back.
+    """Create, renew or withdraw a meeting's announcements, and e-mail the registrars.
 
     After a summons that was sent outside Klubba, the office chooses whether registrars are mailed.
     """
@@ -66,6 +66,7 @@ def _withdraw_announcements(
     *,
     is_outside: bool,
 ) -> None:
+    """Delete a meeting's announcements, notify the registrars and log it."""
     requested = notifications.get_latest_requests(session, meeting.id)
     addresses = {
         board.id: board.registrar_email for board in organisation.list_notice_boards(session)
@@ -109,6 +110,7 @@ def register_posting(
 def _lock_board_and_occasion(
     session: Session, meeting: Meeting, board_id: int
 ) -> tuple[NoticeBoard, str]:
+    """Lock the meeting and return the board and occasion; raise if it is not announced."""
     agenda_queries.lock_meeting(session, meeting.id)
     occasion = queries.get_announced_occasion(session, meeting)
     if not occasion:

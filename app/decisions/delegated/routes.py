@@ -95,13 +95,13 @@ def list_notification_tasks(session: Session, actor: Actor, today: date) -> list
     """Return the decisions that wait to be put on an agenda, for the office (rules F17/K16)."""
     decisions = queries.list_unscheduled(session) if actor.may(domain.REGISTER_DELEGATED) else ()
     meetings = agenda_queries.list_meetings_with_open_agenda(session, today) if decisions else ()
-    # The next meeting of each body: the first of them stays.
+    # Reversed, so that each body's earliest meeting wins.
     days_by_body = {meeting.body_id: meeting.held_on for meeting in reversed(meetings)}
     return [_build_task(pending, days_by_body.get(pending.body_id)) for pending in decisions]
 
 
 def map_case_deadlines(session: Session) -> dict[int, CaseDeadline]:
-    """Return the cases whose decisions no § has notified, for the register's list."""
+    """Map each case with a decision not yet notified to its label in the register."""
     return {
         pending.case_id: CaseDeadline("Ska anmälas") for pending in queries.list_unreported(session)
     }

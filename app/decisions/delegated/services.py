@@ -149,7 +149,7 @@ def build_case_choices(session: Session) -> dict[str, str]:
 
 
 def _resolve_decider(session: Session, decision: DelegatedDecision) -> _Decider:
-    """Return who decided; an urgent decision is made by somebody with a seat on the board."""
+    """Return the decider's name and role; refuse an urgent one without a board seat."""
     person, day = accounts.get_person(session, decision.decided_by_id), decision.decided_on
     seats = [
         seat
@@ -218,7 +218,7 @@ def register_and_queue(
     source: str,
     papers: Iterable[int] = (),
 ) -> None:
-    """Register a decision in its case, and put it on the next agenda (rules F17/K16, PC)."""
+    """Register a decision in its case and queue its notification (rules F17/K16, PC)."""
     content = f"{decision.label}, {decision.heading}"
     register_services.register_record(
         session,
@@ -287,9 +287,9 @@ def mark_notified(
     source: str,
     find: Callable[[Session, int], Decided | None],
 ) -> None:
-    """Mark the decisions of one source that the attested §§ have notified (rules F17/K16, PC).
+    """Mark one source's decisions as notified by attested §§, and requeue the untreated.
 
-    What they have not treated waits again. ``find`` gives None for what there is nothing to mark.
+    Rules F17/K16 and PC. ``find`` returns None when there is no row to mark.
     """
     paragraphs = minutes.load_minutes(session, attested.meeting_id).paragraphs
     for matter in agenda_queries.list_matters_on_agenda(session, attested.meeting_id):

@@ -64,7 +64,7 @@ class DeliveryState(StrEnum):
 WAITING = frozenset({DeliveryState.OPEN, DeliveryState.FAILED, DeliveryState.PRINTED})
 """What somebody at the office has to do something about."""
 
-MARKS = {  # what goes by mail has the marks of its letter
+MARKS = {  # E-mail states use the marks of the outbox message
     DeliveryState.OPEN: "missing",
     DeliveryState.PRINTED: "missing",
     DeliveryState.POSTED: "done",

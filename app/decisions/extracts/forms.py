@@ -78,14 +78,14 @@ class SendForm(Form):
         ]
 
     def choices(self) -> list[Choice]:
-        """Return what was chosen, as the service wants it."""
+        """Return each recipient's delivery method and address, for the service."""
         return [
             Choice(_parse_ids(row["ids"]), row["way"], row["address"] or "")
             for row in self.recipients.data
         ]
 
     def row_of(self, name: str) -> Any:
-        """Return the fields of one recipient, or None when the form was made before it was."""
+        """Return the named recipient's fields, or None if the form has no such row."""
         rows = (entry.form for entry in self.recipients)
         return next((row for row in rows if row.name.data == name), None)
 

@@ -20,7 +20,10 @@ def render_extract_email(
     telephone: str,
     address: str,
 ) -> ExtractEmail:
-    """``span`` names all the §§. ``telephone`` and the e-mail ``address`` are the office's."""
+    """Render the subject and body of the e-mail that carries an extract.
+
+    ``span`` names all the §§. ``telephone`` and the e-mail ``address`` are the office's.
+    """
     email = render_email(
         "decisions/extracts/email/extract.txt",
         paragraphs=paragraphs,

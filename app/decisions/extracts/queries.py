@@ -305,7 +305,7 @@ def list_contacts(session: Session) -> list[Contact]:
 
 
 def list_case_dispatches(session: Session, case_id: int) -> list[CaseRow]:
-    """Return the extracts that were sent about a case, in one statement."""
+    """List the extracts that were sent about a case, with their delivery facts."""
     statement = (
         select(
             Meeting.day.label("held_on"),

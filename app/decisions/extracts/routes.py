@@ -74,7 +74,7 @@ class RecipientLine:
 
     @property
     def address(self) -> str:
-        """Return where it went, when that says more than the name."""
+        """The address that it was sent to; "" if unsent or the same as the name."""
         dispatch = self.row.dispatch
         address = (
             dispatch.message.recipient
@@ -96,12 +96,12 @@ class Section:
 
     @property
     def open(self) -> bool:
-        """Say whether somebody has not been sent to."""
+        """Whether any recipient still has no delivery chosen."""
         return any(line.state is DeliveryState.OPEN for line in self.lines)
 
 
 def get_attested_meeting(day: date, needed: Permission) -> Meeting:
-    """Return the meeting of a day of which something is attested; 404 before that (rule O5)."""
+    """Authorize and return the day's meeting; 404 until something is attested (rule O5)."""
     session = db.session()
     meeting = agenda_queries.get_meeting_on(session, day)
     authorize(needed, meeting)

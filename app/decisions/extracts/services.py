@@ -154,6 +154,7 @@ Picked = tuple[Choice, list[DispatchRecipient]]
 def _map_unsent_recipients(
     session: Session, meeting_id: int, numbers: Sequence[int]
 ) -> dict[int, DispatchRecipient]:
+    """Map id to each open recipient of these §§; raise DomainError if there is none."""
     if not numbers:
         raise DomainError("dispatch.nothing_chosen")
     recipients_by_id = {
@@ -250,7 +251,7 @@ class _Sending:
     extract: Extract
 
     def dispatch_all(self, mail: ExtractEmail, deliveries: Iterable[Picked]) -> Outcome:
-        """Create one dispatch for each address that has none yet."""
+        """Dispatch once per new address; queue, register and log those sent by e-mail."""
         lines_by_address: dict[tuple[DeliveryMethod, str], list[DispatchRecipient]] = {}
         for choice, lines in deliveries:
             address = choice.address.strip()
@@ -282,6 +283,7 @@ class _Sending:
     def _create_dispatch(
         self, mail: ExtractEmail, way: DeliveryMethod, address: str, name: str
     ) -> Dispatch:
+        """Create a dispatch row, queueing the e-mail if it goes that way."""
         dispatch = Dispatch(
             extract_id=self.extract.id,
             way=way,
@@ -406,7 +408,7 @@ def register_posted(
 def reopen_recipient(
     session: Session, *, actor: Actor | None, meeting_id: int, recipient_id: int
 ) -> int:
-    """Reopen a recipient so that the extract can be sent again; return the § number.
+    """Reopen a recipient for sending and dismiss its e-mail; return the § number.
 
     What was sent before stays as it was.
 

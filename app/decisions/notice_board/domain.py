@@ -73,7 +73,10 @@ class AppealPeriod:
     by_members: bool = False  # it is counted from the members' boards
 
     def day_on_notice(self, own_last_day: date, *, reachable: bool) -> date | None:
-        """Return the last day to print on one notice; one from before rule F7 keeps its own."""
+        """Return a notice's printed appeal deadline: its own, or the common one (F7).
+
+        A reachable notice from before rule F7 keeps its own.
+        """
         return own_last_day if reachable and not self.by_members else self.last_day
 
 
@@ -91,9 +94,9 @@ class DecisionLine:
 
 @dataclass(frozen=True, slots=True)
 class Span:
-    """A time during which the notice board was seen to answer without a break.
+    """A period during which the notice board was continuously seen.
 
-    ``longest_pause`` is the longest time between two looks inside it.
+    ``longest_pause`` is the longest time between two checks inside it.
     """
 
     first_seen_at: datetime
@@ -197,9 +200,10 @@ def compute_posting_deadline(attested_on: date) -> date:
 
 
 def start_of_day(day: date) -> datetime:
-    """Return the moment when a Swedish day begins.
+    """Return the moment when a Swedish day begins, in UTC.
 
-    As UTC: between two Swedish moments Python would count clock faces, an hour off in summer.
+    Python subtracts two times in the same zone by wall clock, which is an hour off across a
+    daylight saving change.
     """
     return datetime.combine(day, time.min, clock.STOCKHOLM).astimezone(UTC)
 

@@ -31,6 +31,7 @@ def format_notice(session: Session, minutes: AttestedMinutes) -> str:
 def queue_request(
     session: Session, minutes: AttestedMinutes, *, board_name: str, recipient: str, due: date
 ) -> None:
+    """Queue an e-mail that asks a member's registrar to post the notice."""
     association = organisation.get_association(session)
     email = render_email(
         "decisions/notice_board/email/request.txt",

@@ -107,11 +107,11 @@ class VouchedPeriod(NamedTuple):
 
 @prepared
 def _select_active_notices(*, today: date) -> Statement:
-    """Ask for the digital notices that are up (rule K20).
+    """Select the digital notices that are up, a row per notice of the same minutes (K20).
 
-    A whole one is shown until midnight after its last day, whatever a worker whose clock is wrong
-    has noted; a broken one until it has been replaced. Each comes once for every notice of the same
-    minutes, since the appeal period depends on them all.
+    An unbroken notice is shown until midnight after its last day, even if a worker with a wrong
+    clock took it down; a broken one until it has been replaced. The rows repeat because the appeal
+    period depends on all the notices.
     """
     sibling = aliased(Posting)
     is_up = or_(
@@ -537,7 +537,7 @@ def list_missing_boards(
 
 
 def list_waiting_boards(session: Session, today: date) -> list[WaitingBoard]:
-    """Return the boards in force that attested minutes wait for (rules K19, F7), one statement.
+    """List the active boards that still lack a notice of attested minutes (K19, F7).
 
     A § attested at once waits from its own last signature, whatever the meeting's state (IMM).
     """
@@ -627,9 +627,9 @@ def find_last_change_time(session: Session) -> datetime | None:
 
 
 def lock_latest_watch(session: Session, at: datetime) -> BoardWatch | None:
-    """Return the newest span that had begun at a moment, locked until the commit.
+    """Lock and return the newest span that had begun by ``at``.
 
-    One from a time that has not been yet, which a clock gone wrong leaves behind, is passed over.
+    A span in the future, left by a wrong clock, is skipped.
     """
     return session.scalar(
         select(BoardWatch)

@@ -189,7 +189,7 @@ per_capsulam_machine: StateMachine[PcState, PcEvent, AskingFacts | None] = State
 
 
 def check_question(heading: str, reason: str, *, considered: bool) -> None:
-    """Refuse a draft that lacks what it is about, or why the safer ways were not taken (rule PC).
+    """Require a heading, a reason, and that safer forms were considered (rule PC).
 
     Raises:
         DomainError: on ``considered``, ``heading`` or ``reason``.
@@ -203,7 +203,7 @@ def check_question(heading: str, reason: str, *, considered: bool) -> None:
 
 
 def answers_for_place(roles: Iterable[Role], *, called_in: bool) -> bool:
-    """Say whether somebody with these roles in the board today answers for a place (rule PC).
+    """Say whether the roles allow voting: a regular, or a called-in substitute (rule PC).
 
     The regulars do, and a substitute who has been called in for one whose seat has ended.
     """

@@ -103,13 +103,13 @@ class PerCapsulamDecision(Base):
 
     @property
     def holders(self) -> list[PerCapsulamVoter]:
-        """Return who answers for each place: the last one who was asked for it."""
+        """The current voter of each place: those who have not been replaced."""
         replaced_ids = {voter.replaces_id for voter in self.voters}
         return [voter for voter in self.voters if voter.id not in replaced_ids]
 
     @property
     def counted(self) -> list[PerCapsulamAnswer]:
-        """Return the answers of those who hold the places, in the order they came."""
+        """The answers of voters who have not been replaced, in order of arrival."""
         holder_ids = {voter.id for voter in self.holders}
         return [answer for answer in self.answers if answer.voter_id in holder_ids]
 

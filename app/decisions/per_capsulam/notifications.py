@@ -15,7 +15,7 @@ def queue_question(
     *,
     instead_of: str = "",
 ) -> None:
-    """Ask a voter to vote. ``instead_of`` explains why this one is asked after the others."""
+    """E-mail the question to a voter; ``why`` explains being asked later than the rest."""
     email = render_email(
         "decisions/per_capsulam/email/question.txt",
         association=get_association_name(session),
@@ -45,6 +45,7 @@ def queue_replaced(
 def queue_email(
     session: Session, decision: PerCapsulamDecision, email: Email, *, address: str, name: str
 ) -> None:
+    """Queue an e-mail about a question; do nothing if the address is empty."""
     if address:
         queue_rendered(
             session,

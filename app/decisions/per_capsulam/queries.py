@@ -135,7 +135,8 @@ class Places:
 
     seated: tuple[PerCapsulamVoter, ...]
     vacant: tuple[PerCapsulamVoter, ...]  # whose seat has ended and nobody has taken
-    new: tuple[tuple[SeatRow, PerCapsulamVoter | None], ...]  # not asked yet, and whose place it is
+    # Regulars not yet asked, each with the voter replaced
+    new: tuple[tuple[SeatRow, PerCapsulamVoter | None], ...]
     substitutes: tuple[SeatRow, ...]  # who can be called in, in the order of call
 
     @property
@@ -227,7 +228,7 @@ def load_asking_facts(
 def list_counted_answers(
     question: PerCapsulamDecision, *, led_by: int | None = None
 ) -> list[Answer]:
-    """Return the answers that count as the rules want them, in the order they came."""
+    """List the counted answers as domain objects; ``led_by`` is the tie-breaker's id."""
     return [
         Answer(answer.form, answer.matter, leads=answer.voter.person_id == led_by)
         for answer in question.counted
@@ -235,7 +236,11 @@ def list_counted_answers(
 
 
 def _eager_options() -> tuple[ORMOption, ...]:
-    """Built on call: a loader option configures all mappers, so every model must be imported."""
+    """Build the options that load a question's related rows.
+
+    They are built on call, since a loader option configures all mappers and every model must be
+    imported first.
+    """
     return (
         joinedload(PerCapsulamDecision.case),
         joinedload(PerCapsulamDecision.body),

@@ -88,7 +88,7 @@ def create_question(
 def edit_question(
     session: Session, *, actor: Actor, decision_id: int, facts: QuestionFacts
 ) -> None:
-    """Change a draft; raises DomainError when it is sent, or as :func:`create_question`."""
+    """Change a draft; raise DomainError if it has been sent or the facts are invalid."""
     question = _lock_draft(session, decision_id)
     _apply_facts(session, question, facts)
     _record_audit(session, actor, question, "edited", "ändrade frågan")
@@ -204,6 +204,7 @@ def send_question(
 
 
 def _freeze(session: Session, question: models.PerCapsulamDecision) -> None:
+    """Store the question's serialized text, its SHA-256 and the time of sending."""
     question.frozen = domain.serialize_question(
         association=organisation.get_association_name(session),
         body=question.body.name,
@@ -249,7 +250,7 @@ def record_answer(
     statement: str = "",
     **credentials: str,
 ) -> None:
-    """Record a voter's answer; one no to the form stops the question, the last decides.
+    """Re-authenticate and record an answer, which may stop or decide the question.
 
     ``credentials`` are the fields of a ReauthForm; a passkey assertion is bound to the SHA-256 of
     the frozen question.
@@ -297,7 +298,7 @@ def record_answer(
 def _require_pending_voter(
     session: Session, question: models.PerCapsulamDecision, actor: Actor
 ) -> models.PerCapsulamVoter:
-    """Return the actor's voter row; raise unless they hold a place and have not answered."""
+    """Ask any new seat holders, then return the actor's unanswered voter row or raise."""
     if question.state is not PcState.ASKED:
         raise DomainError("per_capsulam.not_asked")
     seated = _ask_new_holders(session, question).seated
@@ -315,18 +316,17 @@ _EARLIEST_REMINDER_HOUR = 7  # the hour in Sweden before which nobody is reminde
 
 
 def watch_deadlines(session: Session) -> None:
-    """Ask successors, send one reminder to non-responders, and lapse overdue questions."""
+    """Advance open questions: decide, lapse, ask successors or send the one reminder."""
     for decision_id in queries.list_open_question_ids(session):
         _advance_question(session, decision_id)
 
 
 def _advance_question(session: Session, decision_id: int) -> None:
+    """Decide or lapse an open question, or else ask new holders and send the reminder."""
     question = queries.get_question(session, decision_id, locked=True)
     if question.state is not PcState.ASKED:
         return
-    if (
-        _derive_event(session, question) is PcEvent.DECIDE
-    ):  # who was missing sits in the board again
+    if _derive_event(session, question) is PcEvent.DECIDE:  # A departed voter has a seat again
         _decide(session, None, question)
     elif clock.today() > question.deadline:
         _lapse(session, question)
@@ -412,6 +412,7 @@ def _end_without_decision(
 
 
 def _queue_outcome(session: Session, question: models.PerCapsulamDecision, email: Email) -> None:
+    """E-mail the outcome to the current voters and the office, unless never sent."""
     if question.sent_at is None:
         return
     places = queries.load_places(session, question)
@@ -423,7 +424,7 @@ def _queue_outcome(session: Session, question: models.PerCapsulamDecision, email
 
 
 def _decide(session: Session, actor: Actor | None, question: models.PerCapsulamDecision) -> None:
-    """Number and write the decision that all have answered, and queue it for notification.
+    """Number, write and register the decision, queue its notification, e-mail the result.
 
     The Word document is registered in the case, and a sealed PDF of it is asked for (rule PC).
     """
@@ -542,6 +543,7 @@ def _add_and_ask_voter(
     seat: organisation_queries.SeatRow,
     predecessor: models.PerCapsulamVoter | None,
 ) -> None:
+    """Add and e-mail a voter, notify a substitute who is replaced, and log it."""
     led_by = queries.find_tie_breaker(queries.list_regulars(session, question.body_id))
     voter = _build_voter(question, seat, led_by=led_by, replaces=predecessor)
     session.add(voter)

@@ -205,13 +205,14 @@ def list_published_minutes(
 
 
 def list_marked_names(session: Session) -> list[MarkedName]:
+    """List the names by which confidential cases may be mentioned."""
     return [name for names in case_names(session, None) for name in names]
 
 
 def list_paragraphs_mentioning(
     session: Session, case_number: str, today: date
 ) -> list[tuple[NewestRow, str]]:
-    """Return the published minutes and label of each § that is about a case, or names it."""
+    """List (minutes, label) of published §§ about or naming a case, unless fully masked."""
     names = [name for names in case_names(session, case_number) for name in names]
     mentions = []
     for minutes in list_published_minutes(session, today):
@@ -384,9 +385,9 @@ def list_corrected_since(
 
 
 def list_awaiting_publication(session: Session, since: date) -> list[Waiting]:
-    """Return the attested minutes that the office may publish, the oldest meeting first.
+    """List recent minutes never published, and any corrected since their publication.
 
-    Those of meetings since a day that never have been, and any that were corrected since.
+    Recent means attested minutes of meetings from ``since`` on. The oldest meeting comes first.
     """
     return db.fetch_all(session, Waiting, _select_waiting(since=since))
 

@@ -188,6 +188,7 @@ def _find_end_date(published: PublishedVersion) -> date | None:
 def _render_version(
     day: date, versions: Sequence[PublishedVersion], published: PublishedVersion
 ) -> ViewResponse:
+    """Render a published version, or a 410 page if it is no longer published."""
     since = _find_end_date(published)
     newer = versions[0] if versions[0] is not published else None
     context = {
@@ -276,7 +277,7 @@ _MARK = "string(length=12)"
 
 
 def _get_attested_meeting(day: date) -> Meeting:
-    """Return the meeting of a day with attested minutes; 404 before that (rule O5)."""
+    """Authorize publishing and return the day's meeting; 404 until attested (rule O5)."""
     meeting = agenda_queries.get_meeting_on(db.session(), day)
     authorize(PUBLISH_MINUTES, meeting)
     if meeting.state not in ATTESTED:
@@ -471,7 +472,7 @@ _REMINDER_PERIOD = timedelta(days=60)
 
 
 def build_publishing_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
-    """Return where the public reads a meeting's minutes, and where the office publishes them."""
+    """Build the meeting's panel with links to the public minutes and to publishing."""
     if meeting.state not in ATTESTED:
         return Panel()
     newest = queries.find_latest_version_status(session, meeting.id)
@@ -528,7 +529,7 @@ def build_marked_case_panel(session: Session, case: Case, actor: Actor) -> CaseP
 
 
 def list_publishing_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return the attested minutes that the office may publish, for a while after the meeting."""
+    """List the office's tasks to publish recent minutes or later corrections."""
     if not actor.may(PUBLISH_MINUTES):
         return []
     return [

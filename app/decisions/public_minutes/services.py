@@ -286,7 +286,7 @@ def publish_minutes(
     unpublish_on: date | None,
     withdrawals: int = 0,
 ) -> PublishedVersion:
-    """Publish a meeting's minutes as previewed, as its next version (rule GDPR).
+    """Publish the previewed minutes, unpublishing versions that show more (rule GDPR).
 
     ``sha256`` is what the preview showed, and ``withdrawals`` how many versions had been
     unpublished when it was opened. An earlier version that shows more than this one is unpublished;
@@ -316,6 +316,7 @@ def publish_minutes(
 
 
 def count_withdrawals(versions: Sequence[PublishedVersion]) -> int:
+    """Count the versions that have been unpublished."""
     return sum(version.unpublished_at is not None for version in versions)
 
 
@@ -326,6 +327,7 @@ def _create_version(
     earlier: Sequence[PublishedVersion],
     unpublish_on: date | None,
 ) -> PublishedVersion:
+    """Store the next version with its Word file, request a sealed PDF, and log it."""
     snapshot, number = review.masked, len(earlier) + 1
     word = _store_word_file(session, actor, snapshot, number, earlier)
     meeting = review.version.meeting
@@ -422,6 +424,7 @@ def unpublish_meeting(session: Session, *, actor: Actor, meeting_id: int, reason
 
 
 def list_titles_for_case(session: Session, case: Case) -> list[str]:
+    """List the meeting and label of each published § that is about or names the case."""
     return [
         f"{row.body_name} den {format_day(row.meeting_on)}, {label}"
         for row, label in queries.list_paragraphs_mentioning(session, case.number, clock.today())
@@ -493,6 +496,7 @@ def _format_location(version: PublishedVersion) -> str:
 def _iter_problems(
     session: Session, version: PublishedVersion, logged: dict[int, str]
 ) -> Iterator[str]:
+    """Yield a version's mismatches with its hash, log and search rows, and personnummer."""
     actual_sha256 = masking.snapshot_sha256(version.data)
     if actual_sha256 != version.sha256:
         yield "Texten har ändrats sedan den publicerades."

@@ -103,6 +103,7 @@ def measure_page(
 
 
 def _find_endpoint(app: Flask, path: str) -> str:
+    """Return the endpoint that serves GET for a path; "" for none or a static file."""
     try:
         endpoint, _ = app.url_map.bind("localhost").match(unquote(path), "GET")
     except HTTPException:
@@ -111,6 +112,7 @@ def _find_endpoint(app: Flask, path: str) -> str:
 
 
 def _list_links(path: str, response: TestResponse) -> Iterator[str]:
+    """Yield the path that a response redirects to, or else those of its internal links."""
     links = [response.location] if response.location else []
     if response.mimetype == "text/html" and response.data and not links:
         links = [link.get("href", "") for link in html.fromstring(response.data).iter("a")]

@@ -70,6 +70,7 @@ def _build_summons_data(item_count: int, annex_count: int) -> dict[str, Any]:
 
 
 def _measure_document(name: str, kind: DocumentKind, data: dict[str, Any]) -> BenchRow:
+    """Time one document with Klubba's engine, with docxtpl, and as the floor."""
     template = (TEMPLATES / kind.template).read_bytes()
     content = _render_with_klubba(kind, template, data)
     floor_ms = _measure_warm_median(_build_floor_work(content))

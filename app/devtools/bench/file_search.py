@@ -40,6 +40,7 @@ _SEARCHES = (
 
 
 def measure(folder: Path) -> Iterator[BenchRow]:
+    """Benchmark file searches after twenty years of data, compared with a tenth of it."""
     installations = [_build_installation(folder, years) for years in (_YEARS // 10, _YEARS)]
     for name, query in _SEARCHES:
         tenth, whole = pages.measure_page(name, f"/sok?q={query}", *installations)
@@ -62,6 +63,7 @@ def _build_installation(folder: Path, years: int) -> tuple[Flask, FlaskClient]:
 
 
 def _add_files(session: Session, count: int) -> None:
+    """Add ``count`` invented files to records, with random text in the search index."""
     rng = random.Random(1)
     stems = _STEMS.split()
     words = [*stems, *map("".join, product(stems, stems, ("", "en", "er", "erna")))]

@@ -16,6 +16,7 @@ ROWS = 5000
 
 
 def measure(folder: Path, rows: int = ROWS) -> BenchRow:
+    """Benchmark importing a register, compared with plain SQLite and a tenth of the rows."""
     lemmas.load_dictionary()  # as a running server has
     tenth, whole = (_measure_import(folder, count) for count in (rows // 10, rows))
     floor = bench.median_ms(lambda: _insert_plainly(folder / f"{rows}.csv"), 5, time.process_time)
@@ -29,6 +30,7 @@ def measure(folder: Path, rows: int = ROWS) -> BenchRow:
 
 
 def _measure_import(folder: Path, rows: int) -> float:
+    """Import a generated CSV register into a new app, and return the CPU milliseconds."""
     app, file = bench.create_throwaway_app(folder / f"import-{rows}"), folder / f"{rows}.csv"
     with bench.seeding_session(app) as session:
         load_association(session)
@@ -49,6 +51,7 @@ def _measure_import(folder: Path, rows: int) -> float:
 
 
 def _insert_plainly(file: Path) -> None:
+    """Insert the CSV's rows into an in-memory SQLite table, as the floor."""
     with closing(sqlite3.connect(":memory:")) as database, file.open(encoding="utf-8") as lines:
         database.execute("CREATE TABLE line (number UNIQUE, heading, day, way, party, content)")
         rows = csv.reader(lines, delimiter=";")

@@ -44,7 +44,7 @@ class SampleMinutes:
 
 
 def create_sample(session: Session) -> SampleMinutes:
-    """Write the minutes of the large meeting, and remove them from it again."""
+    """Render the large meeting's minutes as a sample, then delete their rows again."""
     meeting = get_meeting_on(session, bench.LARGE_MEETING)
     minutes = begin_minutes(session, meeting, None)
     people = session.scalars(select(Attendance).filter_by(meeting_id=meeting.id)).all()

@@ -140,6 +140,7 @@ def _read_peak_memory() -> int:
 
 
 def _time_work(work: Callable[[], object]) -> tuple[float, float]:
+    """Run the work, and return its CPU milliseconds and wall-clock seconds."""
     cpu, clock = time.process_time(), time.monotonic()
     work()
     return (time.process_time() - cpu) * 1000, time.monotonic() - clock

@@ -147,6 +147,7 @@ def _build_growth_row(year_count: int, young: Page, old: Page) -> BenchRow:
 
 
 def _build_installation(folder: Path, items: int = ITEMS) -> tuple[Flask, FlaskClient]:
+    """Build an app with one large meeting; return it with the director's client."""
     app = bench.create_throwaway_app(folder)
     clauses = [f"besluta punkt {clause} i ärendet" for clause in range(CLAUSES)]
     annexes = [
@@ -159,6 +160,7 @@ def _build_installation(folder: Path, items: int = ITEMS) -> tuple[Flask, FlaskC
 
 
 def build_after_years(folder: Path, count: int) -> tuple[Flask, FlaskClient]:
+    """Build an app with a large meeting and ``count`` indexed years; return it logged in."""
     app, client = _build_installation(folder)
     with bench.seeding_session(app) as writing:
         years.seed_years(writing, years=count, until=clock.today())

@@ -82,4 +82,5 @@ def _measure_verification(sealed: bytes, key: keys.SealKey) -> BenchRow:
 
 
 def _median(work: Callable[[], object]) -> float:
+    """Return the work's median wall-clock time in milliseconds."""
     return median_ms(work, _ROUNDS, time.perf_counter)  # on the clock, for LibreOffice is a process

@@ -39,6 +39,7 @@ def seed_open_meeting(app: Flask) -> None:
 
 
 def measure(folder: Path) -> Iterator[BenchRow]:
+    """Benchmark autosaving a §'s background and att-sats against the list of meetings."""
     app = bench.create_throwaway_app(folder)
     seed_open_meeting(app)
     client = bench.log_in_as_director(app)
@@ -74,6 +75,7 @@ def make_autosave(client: FlaskClient, field: str) -> Callable[[], None]:
 
 
 def list_statements(app: Flask, work: Callable[[], object]) -> list[str]:
+    """Run the work, and return the SQL statements that it executed, except BEGIN."""
     statements: list[str] = []
 
     def record(_connection: Any, _cursor: Any, statement: str, *_: Any) -> None:

@@ -35,6 +35,7 @@ PAGES = (
 
 
 def measure(folder: Path) -> Iterator[BenchRow]:
+    """Benchmark ``--help``, the server's start, and each page's first view in a process."""
     app = bench.create_throwaway_app(folder)
     schema.migrate(app.extensions["engine"])
     saving.seed_open_meeting(app)
@@ -64,6 +65,7 @@ def measure(folder: Path) -> Iterator[BenchRow]:
 
 
 def _time_command(env: dict[str, str], argument: str, rounds: int = ROUNDS) -> float:
+    """Return the median CPU milliseconds of running ``klubba`` with one argument."""
     run = partial(subprocess.run, [*KLUBBA, argument], env=env, check=True, capture_output=True)
     return bench.median_ms(run, rounds, _read_children_seconds)
 
@@ -94,6 +96,7 @@ def _list_children(pid: int) -> list[int]:
 
 
 def _list_processes(pid: int) -> list[int]:
+    """Return the ids of a process and all its descendants."""
     return [pid, *(process for child in _list_children(pid) for process in _list_processes(child))]
 
 
@@ -104,6 +107,7 @@ def _read_total_ms(pid: int) -> float:
 
 
 def _time_view(pid: int, port: int, path: str, cookie: str) -> float:
+    """Request a page, and return the CPU milliseconds that the server process spent."""
     clock = (~pid << 3) | 2  # what clock_getcpuclockid(3) gives; /proc counts in steps of 10 ms
     start = time.clock_gettime(clock)
     with closing(HTTPConnection("127.0.0.1", port, timeout=60)) as connection:

@@ -333,6 +333,7 @@ def _list_application_rows(start: date, first_ids: _FirstIds, *, is_newest: bool
 
 
 def _is_granted(place: int) -> bool:
+    """Return whether the application at this index is granted; three in four are."""
     return place % 4 != 0
 
 

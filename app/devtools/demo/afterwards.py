@@ -57,9 +57,9 @@ _POSTED = "Förbundets revisorer"
 
 
 def play_post_meeting_events(player: Player) -> None:
-    """Let minutes be published and corrected, extracts be sent, and signers read and comment.
+    """Play the demo's publishing, corrections, extracts, review and immediate attestation.
 
-    Minutes that were attested lately are left for whoever looks at the demonstration.
+    Recently attested minutes are left unpublished, for the demo's user to handle.
     """
     session = player.session
     finished_meetings = select(Meeting).where(Meeting.state.in_([_S.POSTED, _S.FINAL]))

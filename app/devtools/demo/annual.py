@@ -74,6 +74,7 @@ def _build_pdf_upload(title: str) -> services.Upload:
 
 
 def _write_sections(document: YearDocument, document_args: dict[str, Any]) -> None:
+    """Write the report's sections, choose its computed annexes, and add a written one."""
     for section in document.sections:
         if text := earlier_years.SEED["sections"].get(section.key):
             writing.save_section(

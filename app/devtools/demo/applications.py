@@ -63,7 +63,7 @@ class ApplicationPlayer:
         self.made: dict[str, Application] = {}
 
     def set_up_frames_and_calls(self) -> None:
-        """Set the years' frames, and open a call."""
+        """Set the years' frames, and publish one open and one closed call."""
         for year in [2017, *range(self.today.year, self.today.year + 4)]:
             frame.set_frame(
                 **self.cast.office,
@@ -238,7 +238,7 @@ class ApplicationPlayer:
         )
 
     def play_after_decision(self, key: str, day: date) -> None:
-        """Send the decision letter, sign any agreement, and start the initiative on its day."""
+        """Send the letter; for a grant, sign the agreement and start and end it if due."""
         application = self.made[key]
         with frozen_on(day):
             letters.send_letter(**self.cast.about(application))
@@ -269,6 +269,7 @@ class ApplicationPlayer:
         )
 
     def _start_and_end_initiative(self, application: Application) -> None:
+        """Start and end the initiative on its dates, as far as they have passed."""
         initiative = initiatives.find_initiative_for_application(self.session, application.id)
         if initiative is None:
             return

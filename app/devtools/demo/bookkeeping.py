@@ -54,10 +54,12 @@ def play_bookkeeping(session: Session, actor: Actor, today: date) -> None:
 
 
 def _read_balances(column: int) -> dict[str, int]:
+    """Return the öre per balance account in one year column of the seed."""
     return {number: to_ore(Decimal(ends[column])) for number, _, *ends in _SEED["balances"]}
 
 
 def _compute_results(session: Session, column: int, ends_on: date) -> Counter[tuple[str, str]]:
+    """Sum öre per (account, project): the seed's pro rata, plus Klubba's payments."""
     ore_by_account: Counter[tuple[str, str]] = Counter()
     for number, _, project, *amounts in _SEED["results"]:
         ore_by_account[number, project] = (

@@ -97,6 +97,7 @@ class _BudgetPlayer:
         }
 
     def draft(self, granted: Amounts, comment: str = "") -> Budget:
+        """Split the members' contributions, and save a draft budget from seed and grants."""
         session, basis = self.session, Basis.PER_CENT
         members = {member.name: member.id for member in queries.list_members(session, self.year)}
         keys = {members[name]: parse_key(key, basis) for name, key in _SEED["keys"].items()}
@@ -148,6 +149,7 @@ class _BudgetPlayer:
                 )
 
     def request(self) -> None:
+        """Request a half-year instalment of each member's contribution."""
         contributions = queries.list_shares_for_year(self.session, self.year)
         requests_by_member = {
             contribution.member_id: (
@@ -164,6 +166,7 @@ class _BudgetPlayer:
         )
 
     def receive(self, *, except_member: str = "") -> None:
+        """Record each member's outstanding contribution as paid today."""
         for contribution in queries.list_shares_for_year(self.session, self.year):
             if contribution.name != except_member:
                 contributing.record_payment(
@@ -175,6 +178,7 @@ class _BudgetPlayer:
                 )
 
     def consult(self) -> None:
+        """Send the budget proposal to the members, and enter their seeded answers."""
         session = self.session
         consultation = consulting.send_proposal(
             session,

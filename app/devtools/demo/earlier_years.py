@@ -128,6 +128,7 @@ def _enter_payments(
 def _submit_report(
     session: Session, office: Actor, initiative: Initiative, seed: PastInitiative, number: int
 ) -> None:
+    """Fill in, send and accept one report as the office."""
     sheet = build_sheet(session, queries.get_schedule(session, initiative), number)
     report_args: dict[str, Any] = {"actor": office, "initiative": initiative, "number": number}
     row = services.save_report(

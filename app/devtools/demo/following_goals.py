@@ -86,6 +86,7 @@ def _import_scb_figures(
 
 
 def _begin_goal_year(session: Session, office: Actor, year: int) -> GoalYear:
+    """Start a goal year from the previous one, or else from the seeded goals."""
     if queries.find_previous_goal_year(session, year):
         return services.start_goal_year(
             session, actor=office, year=year, start=services.START_FROM_LAST_YEAR
@@ -118,6 +119,7 @@ def _write_goal_texts(session: Session, office: Actor, plan: GoalYear) -> None:
 
 
 def _follow_up(session: Session, office: Actor, plan: GoalYear, year_index: int) -> None:
+    """Save each goal's typed result, with a comment where one is required."""
     plan_args: dict[str, Any] = {"session": session, "actor": office, "plan": plan}
     computed = goals.flatten_goals(queries.load_areas(session, plan.year))
     for row, computed_outcome, seed in zip(plan.goals, computed, _GOALS, strict=True):

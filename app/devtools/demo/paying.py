@@ -64,6 +64,7 @@ def _enter_past_payments(
 def _create_checked_request(
     session: Session, clerk: Actor, initiative: Initiative, ore: int, months: str
 ) -> PaymentRequest:
+    """Save, submit and check a payment request, leaving it ready for approval."""
     amounts, payee = (
         spread_over_lines(queries.get_account(session, initiative), ore),
         queries.load_payee(session, initiative),

@@ -179,6 +179,7 @@ def _add_person(session: Session, seed: SeedPerson) -> Person:
 
 
 def _add_login(session: Session, person: Person, seed: SeedPerson, password_hash: str) -> None:
+    """Add a login with the demo's password and a confirmed authenticator secret."""
     user = User(
         person_id=person.id,
         email=seed.email,

@@ -82,7 +82,7 @@ class Player:
             self.mark_emails_sent()
 
     def next_day(self, days: int) -> date:
-        """Return a working day so many days from today, after the last one; 0 is today itself."""
+        """Pick and remember the next meeting's working day, ``days`` from today."""
         target_day = self.today + timedelta(days=days)
         day = workday_on_or_before(target_day) if days else target_day
         if self._last is not None and day <= self._last:  # long holidays lead to the same day
@@ -162,7 +162,7 @@ class Player:
         )
 
     def open(self, meeting: Meeting) -> None:
-        """Open the meeting and elect the attester."""
+        """Open the meeting, and set its chair, secretary and attester."""
         session.open_meeting(**self.cast.on(meeting))
         rows = self.cast.attendance(meeting)
         session.set_duties(
@@ -212,7 +212,7 @@ class Player:
         return db.or_404(minutes_queries.find_current_version(self.session, meeting.id))
 
     def attest(self, meeting: Meeting) -> None:
-        """Let every signer sign."""
+        """Let every signer sign: on paper for older minutes, otherwise in Klubba."""
         version = self.version(meeting)
         for signer in version.signers:
             if clock.today() >= self.today - PAPER_BEFORE:
@@ -261,7 +261,7 @@ class Player:
             )
 
     def take_down(self, _meeting: Meeting) -> None:
-        """Take down everything that has hung for the whole appeal period."""
+        """Take down every notice whose appeal period is over, for any meeting."""
         notice_board.take_down_due_notices(self.session)
         for posting in notice_board_queries.list_active_postings(self.session):
             if posting.take_down_on <= clock.today():

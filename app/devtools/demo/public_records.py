@@ -18,6 +18,7 @@ from app.site.retention.domain.kinds import Disposable
 
 
 def play_public_records(session: Session, office: Actor, today: date) -> None:
+    """Publish the register, set a retention term, and answer a records request in part."""
     day = workday_on_or_before(today - timedelta(days=20))
     with frozen_on(day):
         charter = replace(organisation.get_charter(session), register_on_web=True)

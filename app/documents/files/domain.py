@@ -220,7 +220,7 @@ def strip_annex_number(text: str) -> str:
 
 
 def choose_annex_title(title: str, filename: str) -> str:
-    """Choose the title of a new annex: the typed title, or else the filename."""
+    """Return the typed title or else the filename's stem, without any annex number."""
     stem = PurePath(filename).stem.replace("_", " ")
     return strip_annex_number(title) or strip_annex_number(stem) or "Bilaga"
 
@@ -231,7 +231,7 @@ def get_extension(name: str) -> str:
 
 
 def validate_upload(filename: str, content: bytes) -> str:
-    """Check that an upload's content matches its extension, and return its media type.
+    """Check an upload's size, type, macros and integrity, and return its media type.
 
     Raises:
         DomainError: on ``file`` if it is empty, larger than 25 MB, of a disallowed type, has
@@ -297,6 +297,7 @@ def check_size(name: str, content: bytes) -> None:
 
 
 def _get_file_kind(name: str) -> FileKind:
+    """Return the kind for a name's extension; reject macro, legacy and unknown types."""
     extension = get_extension(name)
     if extension in _MACRO_EXTENSIONS:
         raise _upload_error("macros", name, instead=_MACRO_EXTENSIONS[extension])
@@ -320,7 +321,7 @@ def _sniff(content: bytes) -> str:
 
 
 def _sniff_zip(content: bytes) -> str:
-    """Inspect the archive's entries: magic bytes alone cannot tell xlsx from docx."""
+    """Detect a zip's media type or "macros"; raise BadZipFile for a zip bomb."""
     with zipfile.ZipFile(BytesIO(content)) as archive:
         if sum(entry.file_size for entry in archive.infolist()) > MAX_UNPACKED:
             raise zipfile.BadZipFile("it unpacks to more than a document does")

@@ -52,7 +52,7 @@ def get_current_stationery(session: Session) -> dict[str, Stationery]:
 def list_uploads(
     session: Session, user_id: int, kinds: Collection[str], *, since: datetime
 ) -> list[tuple[datetime, int]]:
-    """List the time and the present size of each file that a login has stored."""
+    """List (time, present size) of a user's stored files of these kinds, from ``since``."""
     statement = (
         select(AuditEntry.at, FileVersion.size)
         .join(FileVersion, FileVersion.id == AuditEntry.subject_id)

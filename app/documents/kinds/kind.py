@@ -66,6 +66,7 @@ class DocumentKind:
         return self.template.with_suffix(".sample.json")
 
     def properties(self, context: Mapping[str, Any], created: datetime) -> Properties:
+        """Build the file's core properties by filling in ``about`` from the context."""
         fields = {name: value or "" for name, value in context.items()}
         keywords = (keyword.format_map(fields) for keyword in self.about.keywords)
         return Properties(

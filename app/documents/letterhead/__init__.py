@@ -90,6 +90,10 @@ class _BrandingApplier:
         self.drawing_ids = count(_FIRST_DRAWING_ID)
 
     def apply(self, default_template: WordDocument) -> None:
+        """Apply the letterhead's fonts and margins, then rebuild headers and footers.
+
+        They are not rebuilt if the template's own headers or footers have a logotype.
+        """
         sections = list(wordxml.iter_sections(self.document))
         if self.letterhead:
             typography = self.letterhead.styles.infer_typography()
@@ -117,6 +121,7 @@ class _BrandingApplier:
             self._rebuild_section(section, stories, is_first=index == 0)
 
     def _apply_margins(self, page: Page, default: Page) -> None:
+        """Adopt the letterhead's margins and rescale, unless the template has its own."""
         sections = [section for section, _ in wordxml.iter_sections(self.document)]
         before = Page.from_section(sections[0])
         if not before.has_same_side_margins(default) or any(
@@ -221,7 +226,7 @@ class _BrandingApplier:
         header.element[index:index] = [*([_make_spacer(clearance)] if clearance else []), paragraph]
 
     def _label_drawings(self, root: Element, side: str) -> None:
-        """Give every image and shape a unique id and alt text."""
+        """Give drawings unique ids and alt text, and convert text boxes to VML."""
         association_name = remove_unprintable(self.branding.name)
         for drawing in find(root, ".//wp:docPr"):
             is_logotype = side == "header" and has_logotype(find(drawing, "../../..")[0])
@@ -236,7 +241,10 @@ class _BrandingApplier:
     def _add_template_lines(
         self, part: XmlPart, side: str, template_part: XmlPart | None, clearance: int
     ) -> None:
-        """Insert the template's own lines between the letterhead's lines and the body text."""
+        """Insert the template's own lines, minus any name or address in the letterhead.
+
+        They go between the letterhead's lines and the body text.
+        """
         letterhead_text = wordxml.plain_text(part.element)
         lines = wordxml.make_element("<w:body/>")
         lines.extend(self._copy_content(template_part, part) if template_part else [])

@@ -156,7 +156,10 @@ def find_references(root: Element) -> list[tuple[Element, str, str]]:
 
 
 def _clean_part(part: XmlPart) -> Iterator[str]:
-    """Clean a header or footer in place, yielding Swedish descriptions of what was removed."""
+    """Clean a header or footer in place, and add contact fields below bare labels.
+
+    Yields Swedish descriptions of what was removed.
+    """
     root = part.element
     ooxml.accept_changes(root)
     for element in find(root, _DROPPED):
@@ -180,7 +183,7 @@ def _clean_part(part: XmlPart) -> Iterator[str]:
 
 
 def _flatten_fields(root: Element) -> None:
-    """Replace each field with its displayed text, if that is the same in every document."""
+    """Replace static fields with their text and page fields with a mark; blank the rest."""
     for simple in reversed(find(root, ".//w:fldSimple")):
         _clear_unless_static(simple.get(qname("w:instr"), ""), find(simple, ".//w:t"))
         simple.append(
@@ -215,7 +218,7 @@ def _page_mark_xml(code: str) -> str:
 
 
 def _remove_non_images(part: XmlPart) -> Iterator[str]:
-    """Remove every reference except to embedded images, yielding what was removed."""
+    """Normalise embedded images and remove all other references, yielding what went."""
     root = part.element
     for embedded in find(root, ".//w:object"):  # keep its preview image
         embedded.tag = qname("w:pict")
@@ -253,6 +256,7 @@ def _text_segments(paragraph: Element) -> list[tuple[Element, str]]:
 
 
 def _remove_document_specific(paragraph: Element) -> Iterator[str]:
+    """Remove page numbers, dates, case numbers and document types; yield what went."""
     pieces = _text_segments(paragraph)
     full_text = "".join(text for _, text in pieces).replace("\xa0", " ")
     matches = list(_DOCUMENT_SPECIFIC.finditer(full_text))

@@ -96,6 +96,7 @@ def clean_picture(content: bytes) -> CleanPicture:
 
 
 def _open_image(content: bytes, subject: str = "logotypen") -> Image:
+    """Decode an image; raise UnusableFileError if too large, unreadable or a vector file."""
     from PIL import Image  # noqa: PLC0415
 
     too_large = UnusableFileError(
@@ -130,6 +131,7 @@ def _open_image(content: bytes, subject: str = "logotypen") -> Image:
 
 
 def _to_rgb(image: Image) -> Image:
+    """Turn an image upright, and convert CMYK to RGB and 16-bit grey to 8-bit."""
     from PIL import ImageChops, ImageCms, ImageOps  # noqa: PLC0415
 
     profile = image.info.get("icc_profile")
@@ -152,6 +154,7 @@ def _to_rgb(image: Image) -> Image:
 
 
 def _encode(image: Image, max_size: tuple[int, int], image_format: str, quality: int = 90) -> bytes:
+    """Shrink the image in place to fit ``max_size``, drop its metadata, and encode it."""
     image.thumbnail(max_size)
     image.info.clear()  # drop author and location metadata, and the now stale ICC profile
     stream = BytesIO()

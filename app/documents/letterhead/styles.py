@@ -133,6 +133,7 @@ class Styles:
         return colour in _DEFAULT_BLUES and typography[style, "colour"] in {colour, *_DEFAULT_BLUES}
 
     def _iter_sample_runs(self) -> Iterator[tuple[Element, dict[str, str]]]:
+        """Yield the body's first runs with their formats, skipping headings and bold."""
         for run in find(self.body, "./w:p/w:r[w:t]")[:200]:
             chain = self.inheritance_chain(
                 find_text(run, "../w:pPr/w:pStyle/@w:val") or self.ids["normal"]
@@ -195,6 +196,7 @@ def _parse_rgb(colour: str) -> list[float]:
 
 
 def _is_readable(colour: str) -> bool:
+    """Return whether a hex colour is dark enough for text on white."""
     red, green, blue = (channel**2.2 for channel in _parse_rgb(colour))
     return bool(0.2126 * red + 0.7152 * green + 0.0722 * blue <= _MAX_LUMINANCE)
 
@@ -265,7 +267,7 @@ def _set_property(style: Element, prop: str, setting: str) -> None:
 
 
 def import_styles(root: Element, source: Styles, target: Styles) -> list[Element]:
-    """Copy the styles used by a letterhead's header or footer, under prefixed ids.
+    """Copy a header's or footer's styles under prefixed ids, and repoint it to them.
 
     The prefix keeps them apart from the template's styles, so the content looks as it did in the
     letterhead. Return the styles that were added.

@@ -80,6 +80,7 @@ def open_docx(content: bytes) -> WordDocument:
 
 
 def _convert_to_docx(content: bytes) -> BytesIO:
+    """Repack a .docx or .dotx as a .docx, rejecting oversized files and macros."""
     stream = BytesIO()
     with zipfile.ZipFile(BytesIO(content)) as source, zipfile.ZipFile(stream, "w") as target:
         if sum(entry.file_size for entry in source.infolist()) > MAX_UNPACKED_SIZE:
@@ -102,7 +103,7 @@ def to_bytes(document: WordDocument) -> bytes:
 
 
 def clean_template(content: bytes) -> bytes:
-    """Strip a custom template of its references to the computer it was saved on.
+    """Strip a template's references to its author's computer; reject external content.
 
     Raises:
         UnusableFileError: as :func:`open_docx`, or listing everything in the file that would
@@ -122,6 +123,7 @@ def clean_template(content: bytes) -> bytes:
 
 
 def _find_external_content(part: Part) -> Iterator[str]:
+    """Yield a Swedish error for each embedded object, external link or unsafe field."""
     for rel in part.rels.values():
         if rel.reltype.endswith(_EMBEDDED_RELS):
             yield "mallen har ett infogat objekt eller dokument – ta bort det, eller gör en bild"

@@ -37,7 +37,10 @@ def _as_list(kids: pikepdf.Object) -> list[pikepdf.Object]:
 
 
 def repair_links(pdf: pikepdf.Pdf, content: bytes) -> None:
-    """Tag and describe the links that LibreOffice has not. ``content`` is the PDF as bytes."""
+    """Tag and describe the links that LibreOffice has not, and remove duplicates.
+
+    ``content`` is the PDF as bytes.
+    """
     for number, page in enumerate(pdf.pages):
         if not _list_links(page):
             continue

@@ -264,6 +264,7 @@ def save_without_recompressing(pdf: pikepdf.Pdf) -> bytes:
 
 
 def _set_metadata(pdf: pikepdf.Pdf, source: _Source) -> None:
+    """Add the PDF/UA schema to the XMP if missing, and set its dates to the source's."""
     original = pdf.Root.Metadata.read_bytes().decode()
     xmp = original
     if _UA_NAMESPACE in original and _EXTENSION_NAMESPACE not in original:

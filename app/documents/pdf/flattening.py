@@ -100,9 +100,10 @@ def remove_hidden_layers(pdf: pikepdf.Pdf, is_visible: VisibilityTest) -> None:
 def _filter_content(
     source: Any, owner: Any, is_visible: VisibilityTest, visited: set[tuple[int, int]]
 ) -> bytes:
-    """Return the content stream of a page or form XObject without what hidden layers draw.
+    """Return a content stream without hidden layers, and prune its XObjects in place.
 
-    Operators that set position, colour or clipping are kept, since later content depends on them.
+    ``source`` is a page or a form XObject. Operators that set position, colour or clipping are
+    kept, since later content depends on them.
     """
     resources = pikepdf.Dictionary(owner.get("/Resources") or {})
     layers: Any = resources.get("/Properties") or pikepdf.Dictionary()
@@ -248,7 +249,7 @@ def _detach_widget(widget: DictionaryObject, name: str) -> None:
 
 
 def _display_value(widget: DictionaryObject) -> str | list[str]:
-    """Return a field's typed or selected value as it is displayed."""
+    """Return a field's displayed value, and replace its options with their labels."""
     if widget.get("/FT") not in _TEXT_FIELD_TYPES:
         return ""
     value = widget.get("/V", "")

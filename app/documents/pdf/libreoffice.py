@@ -243,6 +243,7 @@ def _cached_preview(content: bytes) -> bytes:
 
 
 def _write_profile(profile: Path) -> None:
+    """Write a LibreOffice profile that forbids macros and links and substitutes fonts."""
     items = "".join(_SETTING_XML.format(path=p, name=n, value=v) for p, n, v in _PROFILE_SETTINGS)
     items += _font_substitutions()
     (profile / "user").mkdir(parents=True)
@@ -254,7 +255,10 @@ def _write_profile(profile: Path) -> None:
 def _run_libreoffice(
     program: str, folder: Path, source: Path, timeout: float, options: str
 ) -> None:
-    """Run LibreOffice in its own process group, so that a timeout also kills its children."""
+    """Convert ``source`` into ``folder``/ut; raise if it times out or is killed.
+
+    LibreOffice runs in its own process group, so that a timeout also kills its children.
+    """
     arguments = [
         program,
         "--headless",

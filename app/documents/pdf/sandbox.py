@@ -38,11 +38,15 @@ _READABLE = (
 
 
 def is_required() -> bool:
+    """Return whether programs must be sandboxed, which they must in a fleet."""
     return bool(os.environ.get(environment.FLEET))
 
 
 def confine(command: Sequence[str], folder: Path | None = None) -> list[str]:
-    """Return the command line to run. In a fleet, the program can write only to ``folder``."""
+    """In a fleet, wrap a command in a sandbox with no network that writes to ``folder``.
+
+    Outside a fleet the command is returned unchanged.
+    """
     if not is_required():
         return list(command)
     if not (bubblewrap := shutil.which("bwrap")):
@@ -63,6 +67,7 @@ def confine(command: Sequence[str], folder: Path | None = None) -> list[str]:
 
 @conditions.component(COMPONENT)
 def check_sandbox() -> Iterator[CheckResult]:
+    """Health check: bubblewrap can start. Reports nothing outside a fleet."""
     if not is_required():
         return
     try:

@@ -54,7 +54,7 @@ def to_file_finding(sha256: str, name: str, kind: str, place: str, text: str) ->
 def scan_generated_documents(
     session: Session, attachments: Iterable[Mapping[str, str]], *, place: str
 ) -> list[SensitiveFinding]:
-    """Scan generated documents, using the data that they were rendered from."""
+    """Find personnummer in the data that the attached documents were rendered from."""
     checksums = [attachment["sha256"] for attachment in attachments]
     contexts = session.scalars(select(FileVersion.data).where(FileVersion.sha256.in_(checksums)))
     return [
@@ -67,7 +67,7 @@ def scan_generated_documents(
 def find_unscanned_file(
     session: Session, media_types: Iterable[str], *, since: datetime
 ) -> FileVersion | None:
-    """Return the newest uploaded attachment that has not been scanned."""
+    """Return the newest unscanned annex of these types stored from ``since``, or None."""
     is_scanned = select(FileScan.sha256).where(FileScan.sha256 == FileVersion.sha256).exists()
     return session.scalar(
         select(FileVersion)

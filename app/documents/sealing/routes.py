@@ -113,6 +113,7 @@ def check() -> ViewResponse:
 
 
 def _check_upload(content: bytes) -> SealCheck:
+    """Count against the rate limit and verify the seal; a key error becomes a fault."""
     rate_limits.count_request(rate_limits.SEAL_CHECKS)
     try:
         return services.check_seal(content)
@@ -148,6 +149,7 @@ def _blocked_tasks(blocked: list[PdfExport]) -> Iterator[Task]:
 
 
 def _certificate_tasks(today: date) -> list[Task]:
+    """Return a task if the configured key is unreadable or its certificate expires soon."""
     if settings().seal.key_file is None:
         return []
     expires_at = services.get_certificate_expiry()

@@ -44,7 +44,7 @@ def _write_literal(xml: str, state: RenderState) -> None:
 
 
 def _write_field(field_path: ValuePath, state: RenderState) -> None:
-    """Write the current line of a multi-line text, or else the value or a visible gap."""
+    """Write a field's value, current line or visible gap, with its item's bookmark."""
     xml = state.render_field(field_path) if state.line is None else state.line
     if (
         bookmark := state.current_item(field_path).get("bokmarke")
@@ -147,7 +147,7 @@ def _write_numbering(paths: ValuePaths, steps: list[Step], state: RenderState) -
 
 
 def _write_lines(paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
-    """Repeat a single-field paragraph for each non-blank line of the value.
+    """Repeat a one-field paragraph per line, or write its table, picture or contents.
 
     A rich text table, a picture or the table of contents replaces the paragraph. An exhibit is
     written after the paragraph that holds its caption.

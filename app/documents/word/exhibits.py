@@ -157,6 +157,7 @@ def _is_spanning_row(row: Data) -> bool:
 
 
 def _group_columns(table: Data, width: int) -> Iterator[_ColumnGroup]:
+    """Split the columns into groups that fit the page, choosing font style and widths."""
     char_counts = [_measure_column(table, column) for column in range(len(table["kolumner"]))]
     for style, char_width in _CHAR_WIDTHS.items():  # noqa: B007 -- the last style tried is used below
         minimum = [

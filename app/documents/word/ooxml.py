@@ -235,7 +235,7 @@ def _open_package(template: bytes) -> Package:
 
 
 def parse_story(blob: bytes) -> Element:
-    """Parse a part and strip the editing artefacts that Word leaves in it."""
+    """Parse a part, accepting tracked changes and dropping comments and editing marks."""
     root = parse_part(blob)
     accept_changes(root)
     for artefact in find(root, _EDITING_ARTEFACTS):

@@ -95,6 +95,7 @@ class Preprocessor:
             self._mark_loops(paragraph, paths)
 
     def _mark_fields(self, paragraph: Element, paths: Sequence[str]) -> None:
+        """Turn a paragraph's fields into instructions, with its omission and numbering."""
         self._mark_if_optional(paragraph, paths)
         lone_path = ooxml.parse_lone_field(paragraph)
         if lone_path and not ooxml.find(paragraph, _UNREMOVABLE):
@@ -117,6 +118,7 @@ class Preprocessor:
             self._visit_row(row)
 
     def _visit_row(self, row: Element) -> None:
+        """Mark a row to repeat if it uses exactly one new list, then process its cells."""
         paths, has_blocks = _scan_row(row)
         lists = self._find_unbound_lists(paths)
         if repeats := len(lists) == 1:

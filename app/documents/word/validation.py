@@ -59,6 +59,7 @@ def validate_template(
 
 
 def _text_faults(parts: Parts, vocabulary: Vocabulary, required: Iterable[str]) -> Iterator[str]:
+    """Report bad tokens, unbalanced blocks and missing required fields."""
     used_paths: set[str] = set()
     for place, part in _label_stories(parts):
         root = ooxml.parse_story(parts.blobs[part])
@@ -131,6 +132,7 @@ def _suggest_name(unknown: str, names: Iterable[str]) -> str:
 
 
 def _mixed_list_faults(tokens: Iterable[Token], vocabulary: Vocabulary) -> Iterator[str]:
+    """Report a paragraph that uses fields from several lists that are not nested."""
     lists = {
         max(
             (p for p in preprocessor.parent_paths(token.path) if p in vocabulary.shape.lists),
@@ -159,6 +161,7 @@ def _block_faults(root: Element) -> Iterator[str]:
 
 
 def _style_faults(document: WordDocument, parts: Parts, styles: Iterable[str]) -> Iterator[str]:
+    """Report missing styles, and a default language that is not Swedish."""
     style_names = [style.name for style in document.styles if style.name]
     for style in styles:
         if style not in style_names:
@@ -174,6 +177,7 @@ def _style_faults(document: WordDocument, parts: Parts, styles: Iterable[str]) -
 
 
 def _page_faults(document: WordDocument, *, signed_footer: bool) -> Iterator[str]:
+    """Report missing page number fields and, if required, attestation marks in footers."""
     has_even_pages = document.settings.odd_and_even_pages_header_footer
     for number, section in enumerate(document.sections, start=1):
         has_first_page = section.different_first_page_header_footer

@@ -227,10 +227,13 @@ class RenderState:
     first_list: int  # the first unused list instance id
     out: list[str] = field(default_factory=list)
     gaps: dict[str, None] = field(default_factory=dict)
+    # The current item of each list that is being repeated, by the list's path.
     bound: dict[str, Mapping[str, Value] | None] = field(default_factory=dict)
+    # The 1-based number of that item.
     index: dict[str, int] = field(default_factory=dict)
     line: str | None = None  # the current line of a text that is split into paragraphs
     has_data_row: bool = False  # whether the current table has a data row
+    # The last drawing id used.
     pictures: int = 0
     lists: dict[str, dict[int, int]] = field(default_factory=dict)
     new_lists: list[NewList] = field(default_factory=list)
@@ -292,9 +295,10 @@ class RenderState:
         return self.first_list + len(self.new_lists) - 1
 
     def list_for_item(self, level: int, number: int | None, *, lettered: bool) -> int:
-        """Return the built-in list instance for an item that the template's list cannot show.
+        """Advance the list counters and return a built-in list instance for an item.
 
-        A number that does not follow the previous one at its level starts a new instance.
+        It is for items that the template's list cannot show. A number that does not follow the
+        previous one at its level starts a new instance.
         """
         if number is None:
             return self.get_or_add_list("", BULLET_LIST)

@@ -24,6 +24,7 @@ _YEARS_OF_LATE_BILLS = 2
 
 @db.prepared
 def _select_stored_activities() -> db.Statement:
+    """Select the activities with their grant columns: one row per join, at least one."""
     stored, join = StoredActivity, ActivityJoin
     statement = (
         select(stored.id, stored.name, stored.direction, join.year, join.target_id)
@@ -63,6 +64,7 @@ def list_projects(session: Session) -> list[Activity]:
 
 @db.prepared
 def _select_initiatives_with_possible_costs(*, year: int) -> db.Statement:
+    """Select the initiatives begun by a year and ended at most two years before it."""
     return (
         select(Initiative)
         .where(extract("year", Initiative.starts_on) <= year)

@@ -74,6 +74,7 @@ def join_project(
 
 
 def _set_join_target(session: Session, project_id: int, year: int, target_id: int | None) -> None:
+    """Create or update a project's join from a year on; no target ends the join."""
     row = session.scalar(select(ActivityJoin).filter_by(activity_id=project_id, year=year))
     row = row or ActivityJoin(activity_id=project_id, year=year)
     row.target_id = target_id

@@ -85,6 +85,7 @@ def _file_as_json(parsed: ParsedFile) -> dict[str, Any]:
 
 
 def _list_years_with_amounts(parsed: ParsedFile) -> list[tuple[int, Balances]]:
+    """Return (year index, balances) for the years that have amounts, latest first."""
     return sorted(
         ((index, balances) for index, balances in parsed.years.items() if balances.amounts),
         reverse=True,

@@ -18,7 +18,7 @@ _MAX_NAME_LENGTH = 120
 
 
 def parse_books_file(content: bytes) -> ParsedFile:
-    """Parse and validate a SIE file or a balance list.
+    """Parse and validate a SIE file or balance list, masking personnummer in names.
 
     Raises:
         DomainError: it cannot be read, or does not balance; the sentence names the cause.

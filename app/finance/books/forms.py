@@ -139,8 +139,10 @@ class PlacementRow:
     """An account or an object with its amount and its fields."""
 
     key: str
+    # The number and name of the account or object.
     called: str
     ore: int
+    # Whether it has no saved placement yet.
     new: bool
     line: Any
     initiative: Any
@@ -292,6 +294,7 @@ def _build_field_name(kind: str, key: str) -> str:
 def _build_line_choices(
     book: Book, key: str, allowed_choices: Iterable[SelectChoice], *, is_placed: bool
 ) -> list[SelectChoice]:
+    """Return the allowed lines, plus an empty choice and "Ny rad" where they apply."""
     choices = list(allowed_choices)
     if dimension_of(key):
         choices.insert(0, SelectChoice("", "Samma rad som kontot"))

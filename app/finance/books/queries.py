@@ -59,6 +59,7 @@ def load_lines(session: Session) -> dict[str, BookLine]:
 
 
 def _is_line_used(key: ColumnElement[str]) -> ColumnElement[bool]:
+    """Build a condition: a placement, budget, forecast or consultation uses the line."""
     return or_(
         *(exists().where(model.line == key) for model in (Placement, BudgetLine, OwnForecast)),
         exists().where(cast(Consultation.amounts, Text).contains('"' + key + '"')),
@@ -94,7 +95,8 @@ class _PlacedBook:
     book: Book
     places: Mapping[str, LinePlacement]
     activities: Activities
-    outcomes: dict[bool, BookOutcome | None] = field(default_factory=dict)  # as read, by ``before``
+    # Cache of computed outcomes, keyed by the ``before`` argument.
+    outcomes: dict[bool, BookOutcome | None] = field(default_factory=dict)
 
 
 @db.prepared
@@ -193,6 +195,7 @@ def find_line_activities(
 def _compute_outcome(
     placed_book: _PlacedBook, lines_by_key: dict[str, BookLine], *, before: bool
 ) -> BookOutcome | None:
+    """Place one year's balances and opening on lines, following activity joins."""
     book = placed_book.book
     balances = book.parsed.years.get(book.year_index - before)
     if balances is None or book.ends_on is None:
@@ -425,6 +428,7 @@ def list_opening_gaps_for_book(session: Session, book: Book) -> list[checks.Open
 
 
 def _list_opening_gaps(session: Session, placed_book: _PlacedBook) -> list[checks.OpeningGap]:
+    """Compare with last year's closing: by account, or by section if accounts differ."""
     book = placed_book.book
     opening_balances = book.parsed.years[book.year_index].opening
     if not (book.ends_on and opening_balances):
@@ -451,7 +455,7 @@ def _list_opening_gaps(session: Session, placed_book: _PlacedBook) -> list[check
             previous_book.parsed.names | book.parsed.names,
             equity_keys,
         )
-    # Somebody else keeps the books now, on other accounts: only the sums can be compared.
+    # The accounts differ (a new bookkeeper), so only the section totals can be compared.
     previous_outcome, current_outcome = (
         db.or_404(_get_cached_outcome(previous_books[0], lines_by_key)),
         db.or_404(_get_cached_outcome(placed_book, lines_by_key)),
@@ -489,6 +493,7 @@ def find_books_to_review(
 def _list_placement_suggestions(
     session: Session, placed_book: _PlacedBook
 ) -> list[charts.PlacementSuggestion]:
+    """Suggest detail lines, except for placements that were reviewed in any book."""
     book = placed_book.book
     if book.places_reviewed:
         return []

@@ -114,7 +114,7 @@ def _build_list_row(book: Book, href: str) -> dict[str, str]:
         "kind": book.tag[0],
         "state": book.tag[1]
         if book.state in PENDING_STATES
-        else "",  # the heading says it of the others
+        else "",  # For the other states, the list's heading shows it.
     }
 
 
@@ -219,7 +219,7 @@ def show(book_id: int) -> ViewResponse:
 
 
 def _describe_consequences(book: Book) -> Iterator[str]:
-    """Yield warnings about the side effects of putting a book into use."""
+    """Yield warnings about an unused book's period and what using it would affect."""
     if book.state is BookState.IN_USE or book.ends_on is None:
         return
     session, year, parsed = db.session(), book.ends_on.year, book.parsed

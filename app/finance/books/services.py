@@ -216,6 +216,7 @@ def _require_no_locked_document(session: Session, days: list[date]) -> None:
 def _set_placement(
     session: Session, book: Book, key: str, placement: outcome.LinePlacement
 ) -> None:
+    """Create or update a key's placement, storing its activity if it is new."""
     activity_id = store_activity(session, placement.activity)
     row = next((existing for existing in book.placements if existing.key == key), None)
     if row is None:
@@ -239,7 +240,7 @@ def place_accounts(
     places: Mapping[str, outcome.LinePlacement],
     everywhere: bool = False,
 ) -> list[Book]:
-    """Save placements on lines and initiatives (rule PLACE); accounts without a line wait.
+    """Save placements (rule PLACE) and mark the book reviewed, and placed if complete.
 
     ``everywhere`` applies the same changes to the other books with the same chart. The other books
     that changed are returned.
@@ -284,7 +285,7 @@ def place_accounts(
 def _resolve_placement(
     session: Session, actor: Actor, book: Book, key: str, placement: outcome.LinePlacement
 ) -> outcome.LinePlacement:
-    """Validate a chosen placement, first creating any new project or line that it names."""
+    """Validate a placement, create its new project or line, set the project's direction."""
     activity = resolve_activity(session, placement.activity) if placement.activity else None
     line, lines = placement.line, queries.load_lines(session)
     if line == NEW_LINE and (section := book.own_line_section(key)):
@@ -380,6 +381,7 @@ def _list_same_name_line_keys(session: Session, name: str, section: StatementSec
 def _require_unique_line_name(
     session: Session, name: str, section: StatementSection, ignored_key: str = ""
 ) -> None:
+    """Take the books lock, and reject a name that the section already has."""
     _lock_books(session)
     if set(_list_same_name_line_keys(session, name, section)) - {ignored_key}:
         raise DomainError("books.line_twice", field="name")

@@ -56,6 +56,7 @@ class BudgetForm(EditForm):
 
     items: Sequence[plan.BudgetItem]
     lines: Mapping[str, BookLine]
+    # The numbers of the rows for new items.
     extra: range
     planned: Sequence[plan.BudgetItem]
 
@@ -94,7 +95,10 @@ class BudgetForm(EditForm):
         return {"amounts": amounts, "reserved": reserved, "comment": self.comment.data or ""}
 
     def merge_pasted(self, formdata: MultiDict[str, str], pasted: pasting.PastedTable) -> Any:
-        """Merge pasted rows into the submitted form data; unknown names become new rows."""
+        """Merge pasted rows into the form data, first clearing it if ``whole`` is set.
+
+        Unknown names become new rows.
+        """
         merged, items_by_name = (
             MultiDict(formdata),
             pasting.map_items_by_name(self.items, self.lines),

@@ -22,7 +22,7 @@ _OPEN = text("state <> 'adopted'")
 
 
 class BudgetYear(Base):
-    """A year's budget and its case; what is done with its versions is logged on it."""
+    """A year's budget and its case. Actions on its versions are audited on this row."""
 
     __tablename__ = "budget_year"
 
@@ -54,9 +54,10 @@ class Budget(Base):
     number: Mapped[int]
     state: Mapped[BudgetState] = mapped_column(default=BudgetState.DRAFT)
     comment: Mapped[str] = mapped_column(default="")
-    reserved: Mapped[list[Any]] = mapped_column(default=list)  # as ``BudgetPlan`` has it
-    clause: Mapped[str] = mapped_column(default="")  # that it was put before the board with
-    held: Mapped[bool] = mapped_column(default=False)  # by a frozen verksamhetsplan
+    # Names of initiatives outside the frame.
+    reserved: Mapped[list[Any]] = mapped_column(default=list)
+    clause: Mapped[str] = mapped_column(default="")  # The att-sats proposed to the board.
+    held: Mapped[bool] = mapped_column(default=False)  # Locked by a frozen verksamhetsplan.
     reference: Mapped[str] = mapped_column(default="")  # "§ 45"
     decided_on: Mapped[date | None]
     # The attested § that adopted it; none when the office has entered the reference.
@@ -92,6 +93,7 @@ class BudgetLine(Base):
     # It may change after the version is adopted, since no amount does.
     activity_id: Mapped[int | None] = mapped_column(ForeignKey("activity.id"), index=True)
     ore: Mapped[int] = mapped_column(BigInteger)
+    # The first plan year; ``last_ore`` is the second.
     next_ore: Mapped[int] = mapped_column(BigInteger)
     last_ore: Mapped[int] = mapped_column(BigInteger)
 
@@ -233,7 +235,8 @@ class MemberView(Base):
     text: Mapped[str] = mapped_column(default="")
     answered_by: Mapped[str] = mapped_column(default="")
     answered_on: Mapped[date | None]
-    typed_by: Mapped[str] = mapped_column(default="")  # of the office; none when it came by link
+    # Who entered it; empty if it came by link.
+    typed_by: Mapped[str] = mapped_column(default="")
     version_id: Mapped[int] = mapped_column(default=0)
 
     consultation: Mapped[Consultation] = relationship(back_populates="views")

@@ -20,7 +20,10 @@ if TYPE_CHECKING:
 def queue_contribution_request(
     session: Session, contributions: ContributionYear, entry: ContributionEntry, file: FileVersion
 ) -> None:
-    """The amounts and dates are read from the attached document, so that the two agree."""
+    """Queue the e-mail that asks a member to pay, with the request letter attached.
+
+    The amounts and dates are read from the attached document, so that the two agree.
+    """
     request = file.data or {}
     email = render_email(
         "finance/budget/email/contribution_request.txt",
@@ -37,7 +40,7 @@ def queue_contribution_request(
 def queue_contribution_reminder(
     session: Session, contributions: ContributionYear, address: str, file: FileVersion, ore: int
 ) -> None:
-    """``ore`` is what is still owed of the request in ``file``, which is attached again."""
+    """Queue a payment reminder for the ``ore`` still owed, attaching the request again."""
     request = file.data or {}
     email = render_email(
         "finance/budget/email/contribution_reminder.txt",
@@ -55,6 +58,7 @@ def queue_contribution_reminder(
 def queue_contribution_withdrawn(
     session: Session, contributions: ContributionYear, entry: ContributionEntry, member: str
 ) -> None:
+    """Queue an e-mail telling a member that a payment request has been voided."""
     email = render_email(
         "finance/budget/email/contribution_withdrawn.txt",
         year=contributions.year,

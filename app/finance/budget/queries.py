@@ -63,6 +63,7 @@ def list_years(session: Session, *extra_years: int) -> list[int]:
 
 @db.prepared
 def _select_years_with_data() -> db.Statement:
+    """Select the years that have a budget, contributions, grants or books."""
     granted = select_granted_years()
     booked = select(cast(extract("year", Book.ends_on), Integer)).where(Book.ends_on.is_not(None))
     return union(select(Budget.year), select(ContributionYear.year), granted, booked)
@@ -94,6 +95,7 @@ def find_budget_year_by_case(session: Session, case_id: int) -> BudgetYear | Non
 
 
 def list_proposed_cases(session: Session) -> list[int]:
+    """Return the case ids of the years that have a proposed budget version, by year."""
     proposed = select(Budget.year).where(Budget.state == BudgetState.PROPOSED)
     cases = (
         select(BudgetYear.case_id).where(BudgetYear.year.in_(proposed)).order_by(BudgetYear.year)
@@ -201,7 +203,7 @@ def describe_adoption(session: Session, year: int) -> str:
 
 
 def name_budget_using_line(session: Session, key: str) -> str:
-    """Return the name of a budget that uses a report line, or "" if none does."""
+    """Name the earliest budget whose rows or forecasts use a line, or return ""."""
     budget_years = select(Budget.year).join(models.BudgetLine).where(models.BudgetLine.line == key)
     year = min(
         session.scalars(union(budget_years, select(models.OwnForecast.year).filter_by(line=key))),
@@ -236,6 +238,7 @@ def list_pending_matters(session: Session, today: date) -> list[PendingMatter]:
 
 @db.prepared
 def _select_pending_matters(*, today: date) -> db.Statement:
+    """Select (year, name, member id) for overdue members and uninterpreted §."""
     entry, paragraph_reference = models.ContributionEntry, Budget.heard["reference"].as_string()
     owed = case(
         (entry.kind == EntryKind.RECEIVED, -entry.ore), (entry.due_on < today, entry.ore), else_=0

@@ -124,7 +124,10 @@ class Sources:
         return build_outlook(year, Ledger.on(entries, as_of), self.lines, booked_to, plan)
 
     def with_estimates_from(self, day: date) -> Self:
-        """Date the office's forecasts on a day: those for a delårsrapport are made after it."""
+        """Return a copy with every office forecast dated on the given day.
+
+        Forecasts for a delårsrapport are made after its last day.
+        """
         entries = [
             replace(entry, day=day) if entry.stage is Stage.OFFICE_ESTIMATE else entry
             for entry in self.entries
@@ -158,12 +161,14 @@ def read_ledger(session: Session, year: int, as_of: date | None = None) -> Ledge
 
 
 def reconcile(session: Session, booked: BookOutcome) -> year_end.Reconciliation:
+    """Compare each initiative's booked cost with its payments and reports (rule PAID)."""
     return year_end.reconcile(booked, funding.read_entries(session, [booked.year]))
 
 
 def list_possible_duplicates(
     session: Session, plan: BudgetPlan, booked: BookOutcome
 ) -> list[tuple[LedgerRow, Activity]]:
+    """Pair budgeted own projects with similarly named activities that lack a budget."""
     grants = Ledger.on(funding.read_entries(session, [plan.year]), None)
     entries = [
         *budget_entries(plan, plan.year),

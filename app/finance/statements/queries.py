@@ -44,7 +44,7 @@ from app.kernel.text.swedish import format_day
 
 # The tables of a year's signed årsredovisning (rule LAST).
 signed_tables: Hook[[Session, int], Sequence[Table]] = Hook()
-# Those of a frozen document that should agree with today's.
+# The tables of a frozen document, which should agree with today's.
 frozen_tables: Hook[[Session, domain.PaperKind, int], domain.Frozen | None] = Hook()
 
 
@@ -171,6 +171,7 @@ def build_money_statements(
 
 
 def _prepare_for_print(exhibit: domain.Exhibit) -> domain.Exhibit:
+    """Add any rounding note, and drop a redundant current assets sum."""
     if isinstance(exhibit, Chart):
         return replace(exhibit, table=checks.add_rounding_note(exhibit.table))
     return (
@@ -185,6 +186,7 @@ def _index_by_name(*prose_fields: domain.ProseField) -> dict[str, domain.ProseFi
 
 
 def _load_periods(session: Session, year: int) -> dict[date, BookOutcome]:
+    """Return the outcomes of a year and the one before, by end date; memoized."""
     return db.memoize(
         session,
         f"periods {year}",
@@ -209,6 +211,7 @@ def list_part_year_end_dates(session: Session, year: int) -> list[date]:
 
 
 def _load_books(session: Session, year: int, until: date | None, *, whole: bool) -> Books | None:
+    """Load whole- or part-year books ending on ``until`` (else latest) with comparisons."""
     outcomes_by_end = _load_periods(session, year)
     candidates = [
         outcome for outcome in _list_year_outcomes(session, year) if outcome.whole_year is whole
@@ -248,6 +251,7 @@ def find_books_ending_on(session: Session, year: int, day: str) -> Books | None:
 
 
 def _build_expected(plan: BudgetPlan, year: int) -> Expected:
+    """Wrap a budget version's entries for one of its years as a comparison column."""
     prefix = "Budget" if year == plan.year else "Plan"
     entries = list(budget_entries(plan, year))
     return Expected(f"{prefix} {year}", entries, f"/budget/{plan.year}/{plan.number}")
@@ -317,6 +321,7 @@ def _run_checks(
 
 
 def _check_placements(session: Session, year_books: Books) -> Iterator[domain.FailedCheck]:
+    """Yield a warning for each of the two years' books that has placement suggestions."""
     book_ids = {outcome.book_id for outcome in (year_books.now, year_books.before) if outcome}
     for book, suggestions in books.find_books_to_review(session, year_books.now.year, book_ids):
         yield checks.build_placement_warning(book.display_name, f"{book.place}/konton", suggestions)
@@ -325,6 +330,7 @@ def _check_placements(session: Session, year_books: Books) -> Iterator[domain.Fa
 def _list_missing_inputs(
     session: Session, year: int, year_books: Books | None, planned: Expected | None, *, whole: bool
 ) -> Iterator[domain.MissingInput]:
+    """Yield what is missing of books, budget, opening balances and last year's books."""
     if year_books is None and (pending_book := books.find_pending_book(session, year)):
         yield domain.MissingInput(
             f"En fil för {year} är inläst, men den används inte ännu.", pending_book.place

@@ -127,6 +127,7 @@ def _build_goal_row(answer: Mapping[str, Any]) -> dict[str, str]:
 
 
 def _build_budget_rows(budget: ApplicationBudget) -> list[dict[str, str]]:
+    """Build a row per year and cost, plus a total unless the year has just one cost."""
     rows: list[dict[str, str]] = []
     for year in sorted(budget.periods):
         costs = [cost for cost in budget.costs if cost.amounts.get(year)]

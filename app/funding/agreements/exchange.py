@@ -102,6 +102,7 @@ def _merge_answers(
     key: str,
     answers: dict[str, Any],
 ) -> None:
+    """Merge answers into a section of the application, creating it if needed."""
     section = queries.find_section_row(session, application.id, key)
     section = section or models.ApplicationSection(
         application_id=application.id, key=key, content={}

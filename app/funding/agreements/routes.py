@@ -99,6 +99,7 @@ def letter(application: Application, _: Access) -> ViewResponse:
 
 
 def _list_recipients(application: Application) -> list[notifications.Recipient]:
+    """List the application's recipients who have an e-mail address."""
     return [row for row in notifications.list_recipients(db.session(), application) if row.email]
 
 
@@ -211,6 +212,7 @@ def agreement(application: Application, _: Access) -> ViewResponse:
 
 
 def _begin_agreement(application: Application) -> ViewResponse:
+    """Show the page for beginning an agreement; on POST, create the draft."""
     if request.method == "POST":
         with db.transaction() as session:
             services.begin_agreement(session, actor=require_actor(), application_id=application.id)
@@ -347,6 +349,7 @@ def sign_agreement(application: Application, _: Access) -> ViewResponse:
 def _sign_and_notify_owner(
     session: Session, /, *, actor: Actor, application_id: int, file: Any, **signing_args: Any
 ) -> None:
+    """Record the signing with the uploaded scan, and e-mail the owner a link."""
     signing_args |= {
         "filename": getattr(file, "filename", "") or "",
         "content": file.read() if file else b"",

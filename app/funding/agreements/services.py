@@ -312,6 +312,7 @@ def _get_decided_lines(session: Session, application: Application) -> Mapping[Li
 
 
 def _list_missing_conditions(session: Session, agreement: Agreement) -> list[DomainError]:
+    """Return an error per condition of the ruling that the agreement's terms omit."""
     terms = " ".join(agreement.terms.split()).casefold()
     return [
         DomainError("agreement.condition_missing", field="terms", condition=condition)
@@ -469,7 +470,10 @@ def sign_agreement(
     filename: str,
     content: bytes,
 ) -> Agreement:
-    """Record the signing and its scan, which creates the initiative (rule AGR).
+    """Record the signing and its scan, and close the application (rule AGR).
+
+    Signing creates the initiative. After a change of owner, the old owner is e-mailed and its
+    writers become read-only.
 
     Raises:
         NotFound: when there is none.
@@ -516,6 +520,7 @@ def _release_old_owner(session: Session, application: Application) -> None:
 
 
 def _validate_scan(filename: str, content: bytes) -> str:
+    """Return the scan's media type; raise unless it is a valid PDF, JPEG or PNG upload."""
     if not content:
         raise DomainError("agreement.no_scan", field="file")
     media_type = files.validate_upload(filename, content)
@@ -525,6 +530,7 @@ def _validate_scan(filename: str, content: bytes) -> str:
 
 
 def _validate_signing_date(application: Application, signed_on: date) -> None:
+    """Raise if the date is in the future or before the decision."""
     if signed_on > clock.today():
         raise DomainError("agreement.signed_in_future", field="signed_on")
     decided_on = application.decided_on

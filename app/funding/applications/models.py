@@ -157,12 +157,12 @@ class Application(Base):
 
     @property
     def form(self) -> tailoring.TailoredForm:
-        """Return the questions that it answers."""
+        """The tailored form whose questions this application answers."""
         return tailoring.deserialize_form(self.form_version, self.own_form)
 
     @property
     def topic(self) -> changes.Topic | None:
-        """Return what it would change, when it is a change with a short form."""
+        """The topic of a short-form change; None for any other application."""
         change = self.form.change
         return change.topic if change else None
 
@@ -174,12 +174,12 @@ class Application(Base):
 
     @property
     def kind_words(self) -> str:
-        """Return what is applied for, as closely as it is known."""
+        """The Swedish label of the change's topic, or else of the application's kind."""
         return changes.TOPIC_WORDS[self.topic] if self.topic else domain.KIND_WORDS[self.kind]
 
     @property
     def direction_words(self) -> str:
-        """Return its direction in a word, or nothing."""
+        """The Swedish label of the direction; empty when it is not set."""
         return domain.DIRECTION_WORDS[self.direction] if self.direction else ""
 
     @property
@@ -199,7 +199,7 @@ class Application(Base):
 
     @property
     def about(self) -> str:
-        """Return what headings call it: "Ansökan om förlängning"."""
+        """The Swedish heading for its subject, such as "Ansökan om förlängning"."""
         return f"Ansökan om {changes.get_subject_word(self.topic)}"
 
     @property
@@ -317,7 +317,7 @@ class Submission(Base):
 
     @property
     def form(self) -> tailoring.TailoredForm:
-        """Return the questions that were answered."""
+        """The tailored form as it was when this submission was sent."""
         return tailoring.deserialize_form(self.form_version, self.own_form)
 
 
@@ -459,25 +459,26 @@ class Preparation(Base):
 
     @property
     def expects_opinions(self) -> bool:
-        """Say whether a member that has not answered counts as missing."""
+        """Whether a member organisation that has not answered counts as missing."""
         return not self.meeting_only and (self.position is None or self.tally.answered > 0)
 
     @property
     def listed_opinions(self) -> list[Opinion]:
-        """The opinions that pages and documents list."""
+        """The opinions to display; unanswered ones are included only while expected."""
         if self.expects_opinions:
             return self.opinions
         return [row for row in self.opinions if row.state is not domain.OpinionState.OPEN]
 
     @property
     def summary(self) -> str:
+        """A Swedish phrase on the opinions: the tally, or that none were asked for."""
         if self.expects_opinions:
             return self.tally.summary
         return "lämnade utan begäran" if self.tally.answered else "inga skriftliga yttranden"
 
     @property
     def proposed(self) -> tuple[domain.Stance | None, int | None]:
-        """Return the position that the opinions point to."""
+        """The stance and öre that most sent opinions support, or (None, None)."""
         return opinions.propose_position(self._voices)
 
     @property

@@ -35,9 +35,9 @@ class Recipient:
 
 
 def list_recipients(session: Session, application: Application) -> list[Recipient]:
-    """List the collaborators, and for an application on paper also the contacts that it names.
+    """List the collaborators; for paper or a granted owner change, also the contacts.
 
-    If it names nobody, as an idea may, it is answered at its organisation's address.
+    If that gives nobody, as an idea may, the organisation's e-mail address is used.
     """
     collaborators = [
         Recipient(row.person.name, row.person.email)
@@ -71,7 +71,10 @@ def list_contacts(session: Session, application: Application) -> list[Recipient]
 
 
 def get_screening_place(application: Application) -> str:
-    """All texts about an application share a place, so that a finding is approved only once."""
+    """Return the key under which the application's sensitive findings are approved.
+
+    All its texts share the key, so that a finding is approved only once.
+    """
     return f"{SUBJECT_TYPE}:{application.id}"
 
 

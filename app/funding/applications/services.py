@@ -176,7 +176,7 @@ IN_LETTER, IN_OPINION = "completion.personal_number", "opinion.personal_number"
 def require_no_personal_numbers(session: Session, place: str, code: str, **texts: str) -> None:
     """Refuse texts, keyed by field, with an unapproved personnummer (rule F4, rule F6).
 
-    ``place`` is their subject (``notifications.letter_place``); numbers approved there by
+    ``place`` is their subject (``notifications.get_screening_place``); numbers approved there by
     :func:`approve_false_positives` pass. Text for a letter gets the same scan as everything
     outgoing.
 
@@ -279,9 +279,10 @@ def ensure_applicant_seat(session: Session, actor: Actor | None, person_id: int)
 def find_or_create_colleague(
     session: Session, actor: Actor | None, colleague: Colleague, *, self_service: bool
 ) -> Person:
-    """Return the person behind an e-mail address.
+    """Find a person by e-mail address or create one; refuse a closed login.
 
-    With ``self_service`` somebody has followed a link to that address; otherwise the office asks.
+    With ``self_service`` somebody has followed a link sent to that address; otherwise the office
+    asks.
 
     Raises:
         DomainError: on ``email`` or ``family_name``; ``application.login_closed``,

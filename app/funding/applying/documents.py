@@ -228,6 +228,7 @@ def _append_short_answer(parts: list[Context], label: str, text: str) -> None:
 
 
 def _build_long_answer_part(field: Field, value: Any) -> Context:
+    """Build the document part for a long text, a table, or a wide table's cards."""
     if field.sort is FieldType.TEXT:
         return {"text": parse_prose(value, pasted=True) if value else [{"stycke": _EMPTY}]}
     rows = [row for row in value or () if isinstance(row, Mapping)]
@@ -246,6 +247,7 @@ def _build_long_answer_part(field: Field, value: Any) -> Context:
 
 
 def _build_cards(field: Field, rows: Sequence[Mapping[str, Any]]) -> list[Context]:
+    """Build one numbered label-and-text card per row, for tables too wide for paper."""
     return [
         {
             "rubrik": f"{capfirst(field.row_word)} {number}",
@@ -375,6 +377,7 @@ def build_decline_context(
 
 
 def _describe_draft(application: Application) -> str:
+    """Return the draft notice for an unsent application or an unsent completion."""
     if application.state is ApplicationState.DRAFT:
         return "Utkast. Ansökan är inte inskickad."
     return "Utkast till komplettering. Ändringarna är inte inskickade."

@@ -57,11 +57,13 @@ class Question(Base):
 
     @property
     def registered_text(self) -> str:
+        """The question as filed in the case: asker, text and any requested deadline."""
         until = f"\n\nDen sökande ber om tid till och med {self.wanted_until}."
         return f"{self.asked_by}:\n\n{self.text}{until if self.wanted_until else ''}"
 
     @property
     def registered_answer(self) -> str:
+        """The answer as filed in the case: author, text and any new deadline."""
         until = f"\n\nNy sista dag: {self.given_until}."
         return f"{self.answered_by}:\n\n{self.answer}{until if self.given_until else ''}"
 

@@ -41,6 +41,7 @@ from app.meetings.minutes import queries as minutes
 
 
 def _select_written_by(actor: Actor) -> Select[Application]:
+    """Select the applications that the actor may write or submit as a collaborator."""
     is_writer = models.Collaborator.part.in_(
         [application_domain.WriterPart.WRITE, application_domain.WriterPart.SUBMIT]
     )
@@ -52,7 +53,7 @@ def _select_written_by(actor: Actor) -> Select[Application]:
 
 
 def list_own_granted(session: Session, actor: Actor) -> Sequence[Application]:
-    """Return the person's own granted applications, which can be extended or changed."""
+    """List the actor's granted applications, except declined or long-ended ones."""
     earliest_end = clock.today() - CHANGE_GRACE_PERIOD
     query = _select_written_by(actor).where(
         Application.outcome.in_(application_domain.GRANTED),
@@ -86,7 +87,7 @@ def list_own_drafts(session: Session, actor: Actor) -> Sequence[Application]:
 
 
 def list_awaiting_own_signature(session: Session, actor: Actor) -> Sequence[Application]:
-    """Return the applications whose agreements wait for a person's side to sign."""
+    """List the applications with an offered agreement where the actor is a submitter."""
     conditions = (
         Agreement.state == AgreementState.OFFERED,
         models.Collaborator.part == application_domain.WriterPart.SUBMIT,
@@ -177,7 +178,7 @@ def get_attachment(session: Session, application_id: int, file_id: int) -> Appli
 
 
 def list_unnoted_declined_grants(session: Session) -> Sequence[Application]:
-    """Return the grants that have been declined, and that no later § has noted."""
+    """List the declined grants that the board has not yet noted in a later §."""
     is_noted = exists().where(
         RecordedDecision.case_id == Application.case_id,
         RecordedDecision.meeting_on > Application.decided_on,

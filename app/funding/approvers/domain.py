@@ -29,6 +29,7 @@ class Approver:
 
     @property
     def is_established(self) -> bool:
+        """Whether the login needs no confirmation: nobody has handled it since the last."""
         return not self.handled_by
 
 

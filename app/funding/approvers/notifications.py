@@ -21,7 +21,7 @@ def _queue(
     *,
     confirmers: Sequence[Approver] = (),
 ) -> None:
-    """Only the ``confirmers`` get the paragraph that asks them to confirm the account."""
+    """Queue an e-mail about an approver; only ``confirmers`` are asked to confirm."""
     request = render_text(
         "funding/approvers/email/_confirm.txt",
         approver=about,
@@ -39,6 +39,7 @@ def queue_waiting(
     approvers: Sequence[Approver],
     confirmers: Sequence[Approver],
 ) -> None:
+    """E-mail the established approvers that a login awaits confirmation."""
     email = render_email(
         "funding/approvers/email/waiting.txt", approver=candidate, confirmers=confirmers
     )
@@ -47,6 +48,7 @@ def queue_waiting(
 
 
 def queue_reminder(session: Session, candidate: Approver, confirmers: Sequence[Approver]) -> None:
+    """Remind the possible confirmers by e-mail of a login that awaits confirmation."""
     email = render_email("funding/approvers/email/reminder.txt", approver=candidate)
     _queue(session, candidate, confirmers, email, confirmers=confirmers)
 
@@ -54,6 +56,7 @@ def queue_reminder(session: Session, candidate: Approver, confirmers: Sequence[A
 def queue_renamed(
     session: Session, renamed: Approver, approvers: Sequence[Approver], old_name: str, editor: str
 ) -> None:
+    """E-mail the established approvers that an approver's name has changed."""
     email = render_email(
         "funding/approvers/email/renamed.txt", approver=renamed, old_name=old_name, editor=editor
     )
@@ -64,6 +67,7 @@ def queue_renamed(
 def queue_confirmed(
     session: Session, candidate: Approver, approvers: Sequence[Approver], confirmer: str
 ) -> None:
+    """E-mail all approvers that a login has been confirmed."""
     email = render_email(
         "funding/approvers/email/confirmed.txt", approver=candidate, confirmer=confirmer
     )

@@ -55,6 +55,7 @@ def list_approvers(session: Session) -> list[Approver]:
 
 
 def _map_confirmation_entry_ids(session: Session) -> dict[int, int]:
+    """Map each person id to the audit entry id of their latest confirmation."""
     rows = session.execute(
         select(AuditEntry.subject_id, func.max(AuditEntry.id))
         .where(AuditEntry.subject_type == Person.__tablename__)
@@ -105,12 +106,14 @@ def get_person_id(subject: object) -> int | None:
 
 
 def _list_logins(session: Session) -> list[_Row]:
+    """List one row per approver with an active login, for their earliest seat."""
     rows = db.fetch_rows(session, _select_logins(today=clock.today()))
     return list({row.person_id: row for row in rows}.values())  # each one's earliest seat
 
 
 @db.prepared
 def _select_logins(*, today: date) -> db.Statement:
+    """Select active logins with a current or future approver's seat, a row per seat."""
     confirmer, earlier = aliased(Person), aliased(ApproverConfirmation)
     latest = select(func.max(earlier.id)).where(earlier.person_id == Person.id).scalar_subquery()
     return (
@@ -142,6 +145,7 @@ def _list_handling_entries(session: Session, person_ids: Sequence[int]) -> Seque
 
 @db.prepared
 def _select_handling(*, person_ids: Sequence[int]) -> db.Statement:
+    """Select audit entries on these people's logins and seats, and the initial set-up."""
     entries = select(
         AuditEntry.id,
         AuditEntry.at,
@@ -167,6 +171,7 @@ def _select_handling(*, person_ids: Sequence[int]) -> db.Statement:
 
 
 def _build_approver(login: _Row, entries: Sequence[_Row]) -> Approver:
+    """Build an Approver, noting who has handled the login since its last confirmation."""
     confirmed_through = login.last_entry_id
     if confirmed_through is None:
         confirmed_through = next((row.id for row in entries if row.action == _SET_UP), None)

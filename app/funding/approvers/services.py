@@ -23,7 +23,10 @@ _REMINDERS = Limit("approver-reminder", 1, 7 * DAY, "")
 
 
 def confirm_approver(session: Session, *, actor: Actor, person_id: int, last_entry_id: int) -> None:
-    """Confirm that a login belongs to its person; ``last_entry_id`` is what the page showed.
+    """Confirm a login, expire its invitations and e-mail the approvers.
+
+    ``last_entry_id`` is the audit entry that the page showed. A confirmer who has no confirmation
+    on record gets one too.
 
     Raises:
         DomainError: the login does not wait, has changed, or is not this actor's to confirm.
@@ -42,7 +45,7 @@ def confirm_approver(session: Session, *, actor: Actor, person_id: int, last_ent
 
 
 def confirm_as_operator(session: Session, *, email: str) -> str:
-    """Confirm a login that no approver can, and return the person's name."""
+    """Confirm a waiting login as operator and notify; return the person's name."""
     approvers, address = queries.list_approvers(session), email.strip().lower()
     person_id = next((row.person_id for row in approvers if row.email == address), None)
     candidate = _get_unconfirmed(approvers, person_id)
@@ -71,6 +74,7 @@ def _add_confirmation(session: Session, approver: Approver, actor: Actor | None)
 def _confirm_and_notify(
     session: Session, actor: Actor | None, candidate: Approver, approvers: list[Approver]
 ) -> None:
+    """Record a confirmation, expire the login's invitations and e-mail the approvers."""
     _add_confirmation(session, candidate, actor)
     person = get_person_entity(session, candidate.person_id)
     expire_invitations(session, db.or_404(person.user))  # whoever sent one may have kept it

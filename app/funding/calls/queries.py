@@ -45,6 +45,7 @@ class PublicCall:
 
 
 def mask_call(session: Session, call: Call) -> PublicCall:
+    """Return a call's public texts, with secret initiatives' names masked (rule O3)."""
     names = list_secret_names(session)
     title, text, criteria = (
         mask_names(text, names) for text in (call.title, call.text, call.criteria)

@@ -300,6 +300,7 @@ def export_application(session: Session, name: str) -> bytes:
 
 
 def _get_by_number_or_name(session: Session, name: str) -> models.Application:
+    """Return the application with a case number or a unique name; imports are skipped."""
     folded_name = cleaning.fold_for_search(name).casefold()
     not_imported = select(models.Application).where(~models.Application.moved_in)
     by_number = not_imported.join(Case).where(text_search.contains(session, name, Case.number))
@@ -357,6 +358,7 @@ def _check_case_number_free(session: Session, document: exchange.Json) -> Iterat
 
 
 def _check_forms(document: exchange.Json) -> Iterator[JsonProblem]:
+    """Report an unknown form version, and custom forms that cannot be read."""
     version = document["application"]["form_version"]
     if version not in FORMS:
         known_versions = " eller ".join(map(str, FORMS))

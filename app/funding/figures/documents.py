@@ -88,6 +88,7 @@ class _Outline:
     bookmarks: int = 0
 
     def iter_blocks(self, chapters: Iterable[Chapter], *, annexes: bool) -> Iterator[Block]:
+        """Yield the chapters' template blocks, numbering headings and adding bookmarks."""
         for chapter in chapters:
             heading = self.heading(chapter.heading, chapter.level, annexes=annexes)
             yield heading | ({"ny_sida": True} if chapter.starts_page else {})
@@ -129,6 +130,7 @@ class _Outline:
         return {f"rubrik{level}": text, **bookmark}
 
     def _add_bookmark(self, text: str) -> Block:
+        """Return the next bookmark, and remember it if the text is a note's heading."""
         self.bookmarks += 1
         if note := _NOTE.match(text):
             self.notes.setdefault(note[1], self.bookmarks)
@@ -196,7 +198,7 @@ def _get_row_flags(row: Row) -> dict[str, bool]:
 
 
 def _build_chart_block(chart: Chart) -> Block:
-    """Build a chart block if it can show every number, otherwise a table with bars."""
+    """Build a chart; a table with bars if it cannot show all, a plain one if all is zero."""
     table = chart.table
     rows = [(row.label, chart.get_series_cells(row)) for row in table.rows]
     cells = [cell for _, drawn in rows for cell in drawn]
@@ -243,6 +245,7 @@ def _build_table_with_bars(chart: Chart) -> Block:
 
 
 def _get_chart_value(cell: Cell) -> float | None:
+    """Convert a cell's value to the plotted unit: per cent, tkr or whole kronor."""
     if cell.value and cell.unit is Unit.PER_MILLE:
         return cell.value / 10
     if cell.value and cell.unit is Unit.ORE_AS_TKR:
@@ -288,6 +291,7 @@ def build_workbook(title: str, tables: Iterable[Table], made_on: date) -> bytes:
 
 
 def _build_sheet_name(caption: str, used_names: Container[str]) -> str:
+    """Turn a caption into a valid sheet name, numbered if it is already in use."""
     name = base_name = (
         _INVALID_SHEET_NAME_CHARS.sub(" ", caption)[:_LONGEST_NAME].strip() or "Tabell"
     )
@@ -299,6 +303,7 @@ def _build_sheet_name(caption: str, used_names: Container[str]) -> str:
 
 
 def _fill_sheet(book: Workbook, sheet: Worksheet, table: Table) -> None:
+    """Write a table to a sheet with personnummer masked, and set up its printing."""
     note_heading = ["Not"] if table.has_notes else []
     headings = [table.columns[0], *note_heading, *table.columns[1:]]
     is_right_aligned = [False] * (1 + len(note_heading)) + list(table.numeric)

@@ -47,7 +47,7 @@ def get_initiative(session: Session, initiative_id: int) -> Initiative:
 
 
 def list_initiatives(session: Session, actor: Actor, *, everything: bool) -> Sequence[Initiative]:
-    """Return the initiatives, running ones first; only the person's own unless ``everything``."""
+    """List initiatives, unfinished first; only the actor's own unless ``everything``."""
     ended_last = case((Initiative.state.in_(FINISHED_STATES), 1), else_=0)
     statement = select(Initiative).order_by(
         ended_last, Initiative.ends_on.desc(), Initiative.name, Initiative.id
@@ -297,6 +297,7 @@ def _list_names(session: Session, statement: db.Statement | db.BoundStatement) -
 
 
 def _select_names(is_secret: ColumnElement[bool]) -> db.Statement:
+    """Select the names of matching grants, their initiatives and related applications."""
     application, signed = models.Application, select_signed_applications()
     secret_ids = select(signed.c.initiative_id).where(
         signed.c.application_id.in_(select(application.id).where(is_secret))
@@ -404,6 +405,7 @@ class _AgreedReports(NamedTuple):
 
 @db.prepared
 def _select_agreed_reports(*, agreement_ids: list[int]) -> db.Statement:
+    """Select the agreements with their report dates, one row per date."""
     return (
         select(Agreement.id, Agreement.restates, Agreement.signed_on)
         .add_columns(AgreementReport.due_on, AgreementReport.final)
@@ -415,7 +417,7 @@ def _select_agreed_reports(*, agreement_ids: list[int]) -> db.Statement:
 def list_report_days(
     session: Session, initiatives: Sequence[Initiative]
 ) -> dict[int, list[ReportDayRow]]:
-    """Return each initiative's report due dates after all changes; the single source."""
+    """Map initiative ids to their report due dates, after all changes."""
     ids = {initiative.id: _list_agreement_ids(initiative) for initiative in initiatives}
     if not ids:
         return {}
@@ -446,7 +448,7 @@ def list_initiative_report_days(session: Session, initiative: Initiative) -> lis
 
 
 def list_planned_payments(session: Session, initiative: Initiative) -> list[PlannedPayment]:
-    """List the planned payments by date, after all changes; the single source."""
+    """List the planned payments by date, after all changes and cuts."""
     plan = [
         payment
         for agreement in list_signed_agreements(session, initiative)
@@ -459,7 +461,7 @@ def list_planned_payments(session: Session, initiative: Initiative) -> list[Plan
 
 
 def list_granted_lines(session: Session, initiative: Initiative) -> tuple[GrantedLine, ...]:
-    """Return the grant by cost and year after all changes; the single source.
+    """List the öre granted per cost and year, after all changes and cuts.
 
     It is the budget that both parties have signed, less what revised decisions have cut; each year
     adds up to what §§ have granted.

@@ -98,6 +98,11 @@ def _get_goals(session: Session, application: Application) -> list[Any]:
 def _extend_initiative(
     session: Session, actor: Actor, application: Application, signed: SignedAgreement
 ) -> None:
+    """Apply a signed extension or change to its initiative, which it may cancel.
+
+    The initiative is locked, and gets the new period, goals and, for a short change, owner. Another
+    direction or an amount below what is paid is refused.
+    """
     initiative = _get_extended_initiative(session, application)
     if application.direction is not initiative.direction:
         raise DomainError("initiative.other_direction")
@@ -247,7 +252,7 @@ def describe_imported_initiative(
 
 
 def start_initiative(session: Session, *, actor: Actor, initiative_id: int) -> Initiative:
-    """Start an initiative on its first day or later (rule AGR).
+    """Start an initiative from its first day on, unless being cancelled (rule AGR).
 
     Raises:
         DomainError: what the machine says no to.
@@ -256,7 +261,7 @@ def start_initiative(session: Session, *, actor: Actor, initiative_id: int) -> I
 
 
 def end_initiative(session: Session, *, actor: Actor, initiative_id: int) -> Initiative:
-    """End a running initiative.
+    """End a running initiative, unless a change to it is under way.
 
     Raises:
         DomainError: when it is not running.

@@ -83,6 +83,7 @@ def _select_case_number(case_id: Any) -> Label[str]:
 
 
 def to_activity(row: Any) -> Activity:
+    """Build a funded activity from a row with the ``add_activity_columns`` columns."""
     return build_funded_activity(
         row.activity_name,
         initiative_id=row.initiative_id,
@@ -156,6 +157,7 @@ def _select_grants(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
 
 
 def _select_returns(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
+    """Select the office's releases to the frame that are not voided."""
     change, application_id = LineChange, Initiative.application_id
     return (
         select(
@@ -175,6 +177,7 @@ def _select_returns(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
 
 
 def _select_payments(scope: _Scope, keys: Any, paid_during: Any) -> Select[*tuple[Any, ...]]:
+    """Select paid, unvoided payments, one row per payment, application and year."""
     part = PaymentPart
     within = _build_scope_filter(scope, keys, part.year, part.application_id)
     return (
@@ -197,6 +200,7 @@ def _select_payments(scope: _Scope, keys: Any, paid_during: Any) -> Select[*tupl
 
 @db.prepared
 def _select_money(scope: _Scope, *, keys: Sequence[int], first: date, last: date) -> db.Statement:
+    """Select the non-zero grant, return and payment rows in a scope, by date."""
     rows = union_all(
         _select_grants(scope, keys),
         _select_returns(scope, keys),

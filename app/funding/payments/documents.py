@@ -76,7 +76,10 @@ def _get_amount_heading(request: PaymentRequest) -> str:
 
 
 def _describe_invoice(request: PaymentRequest) -> Iterator[str]:
-    """Yield paragraphs for ``avser``, so that an association's own template prints them too."""
+    """Yield lines for invoice number, amount with moms and project code, where set.
+
+    They go in ``avser``, so that an association's own template prints them too.
+    """
     if request.invoice_number:
         yield f"Fakturanummer: {request.invoice_number}"
     if request.vat_ore:
@@ -232,6 +235,7 @@ def render_paid_payments(title: str, payments: Iterable[Payment]) -> bytes:
 
 
 def _get_amount_cell(account: YearAccount, name: str) -> Cell:
+    """Return a named amount as a cell; "Okänt" for paid and free if payments are unknown."""
     return "Okänt" if name in {"paid", "free"} and account.unknown else Ore(getattr(account, name))
 
 

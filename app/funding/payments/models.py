@@ -112,7 +112,7 @@ class PaymentRequest(Base):
 
     @property
     def gross_ore(self) -> int:
-        """Return what is transferred, with moms."""
+        """The öre to transfer, including moms."""
         return self.ore + self.vat_ore
 
     @property
@@ -213,7 +213,7 @@ class Payment(Base):
 
     @property
     def ore(self) -> int:
-        """Return its amount."""
+        """The total in öre; negative for a repayment."""
         return sum(part.ore for part in self.parts)
 
     @property
@@ -223,7 +223,7 @@ class Payment(Base):
 
     @property
     def name(self) -> str:
-        """Return what it is called in a list."""
+        """The Swedish label in lists: "Rekvisition 3", or the kind of payment."""
         return f"Rekvisition {self.request.number}" if self.request else KIND_WORDS[self.kind]
 
     @property
@@ -262,7 +262,7 @@ class LineChange(_LineAmountMixin, Base):
 
     @property
     def name(self) -> str:
-        """Return what it is called in a list."""
+        """The Swedish label in lists, for a move or for a release to the frame."""
         return "Omfördelning" if self.target else "Återföring till ramen"
 
 

@@ -61,7 +61,7 @@ def _build_approval_request(
 
 
 def queue_approval_request(session: Session, request: PaymentRequest) -> None:
-    """E-mail the approvers who can take the request's next step."""
+    """E-mail the people who can check or approve the request next."""
     queue_reminder_email(session, _build_approval_request(session, request), request.initiative)
 
 
@@ -124,7 +124,10 @@ def _build_awaited_request(session: Session, request: PaymentRequest, today: dat
 
 
 def list_awaited(session: Session, today: date) -> list[Awaited]:
-    """List the changes, approvals and repayments that someone is to be reminded of."""
+    """List the request corrections, approvals and repayments to remind about.
+
+    A request that an overdue report holds up is left out.
+    """
     requests = [
         _build_awaited_request(session, request, today)
         for request in queries.list_requests_in_states(

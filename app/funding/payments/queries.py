@@ -164,7 +164,7 @@ def _load_remaining_grants(
 
 
 def map_committed_by_line(session: Session, initiative: Initiative) -> dict[tuple[str, int], int]:
-    """Return the öre that each line must keep, whatever is changed."""
+    """Return the öre taken or released per line, which no change may remove."""
     return dict(rules.compute_committed(get_account(session, initiative)).items())
 
 
@@ -219,7 +219,7 @@ def may_have_unrecorded_payments(
 
 
 def list_with_missing_payments(session: Session) -> Sequence[Initiative]:
-    """List the initiatives whose earlier payments the office has yet to enter."""
+    """List initiatives whose earlier payments are not entered, except finished imports."""
     return db.execute(session, _select_payments_missing()).scalars().all()
 
 
@@ -260,6 +260,7 @@ def list_lowered_initiatives(session: Session, case_id: int | None = None) -> li
 
 @db.prepared
 def _select_cuts() -> db.Statement:
+    """Select the application continued by each unsigned cut, one row per lowered line."""
     return (
         select(Application.extends_id)
         .join(ApplicationDecision, ApplicationDecision.application_id == Application.id)
@@ -542,6 +543,7 @@ def list_void_confirmers(session: Session, payment: Payment) -> list[SeatRow]:
 
 
 def _list_eligible_approvers(session: Session, is_eligible: Callable[[int], bool]) -> list[SeatRow]:
+    """List the confirmed, eligible office staff; if there are none, such board chairs."""
     confirmed_ids = {row.person_id for row in list_approvers(session) if row.is_established}
 
     def filter_seats(seats: list[SeatRow]) -> list[SeatRow]:
@@ -637,7 +639,7 @@ def list_paid_in_or_for_year(session: Session, year: int) -> Sequence[Payment]:
 
 
 def list_payments_for_case(session: Session, case_id: int) -> Sequence[Payment]:
-    """List the non-zero payments funded by a decision in a case."""
+    """List the non-zero, unvoided payments funded by a decision in a case."""
     payment_ids = (
         select(PaymentPart.payment_id).join(Application).where(Application.case_id == case_id)
     )
@@ -730,6 +732,7 @@ def list_ending_initiatives(session: Session) -> list[tuple[Initiative, int, boo
 
 @db.prepared
 def _select_ending() -> db.Statement:
+    """Select initiatives with an accepted final report that are unsettled or unfinished."""
     later = aliased(ReportVersion)
     settled = exists().where(models.Settlement.report_version_id == ReportVersion.id)
     return (

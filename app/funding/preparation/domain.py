@@ -144,7 +144,7 @@ class LinkHolder:
 def validate_stance(
     stance: Stance | None, ore: int | None, text: str, applied_ore: int
 ) -> int | None:
-    """Validate a stance and return its öre; only a partial grant has an amount (PART).
+    """Validate a stance with its amount and reasons; return öre if partial (PART).
 
     Raises:
         DomainError: on ``stance``, ``ore`` or ``text``.
@@ -165,7 +165,7 @@ def validate_stance(
 def validate_due_date(
     due_on: date | None, meets_on: date | None, *, today: date, meeting_only: bool = False
 ) -> None:
-    """Refuse a due date for opinions that is past, or after the group's meeting.
+    """Refuse a due date that is past, after the meeting, or in a meeting-only round.
 
     Raises:
         DomainError: on ``due_on``.
@@ -312,11 +312,13 @@ def _iter_employer_matches(person: SeatHolder, parties: InvolvedParties) -> Iter
 
 
 def _get_organisation_domain(email: str) -> str:
+    """Return an e-mail address's domain; empty for a public provider such as Gmail."""
     domain = email.rpartition("@")[2].casefold() if "@" in email else ""
     return "" if domain in _PUBLIC_EMAIL_DOMAINS else domain
 
 
 def _split_name_words(name: str) -> tuple[str, ...]:
+    """Split a name into case-folded words, without legal forms such as "AB"."""
     return tuple(word for word in _WORD.findall(name.casefold()) if word not in _LEGAL_FORM_WORDS)
 
 

@@ -174,7 +174,7 @@ def list_latest_reports(session: Session, *, until: date) -> list[GroupMeeting]:
 
 
 def list_report_provisions(session: Session, meeting: GroupMeeting) -> list[str]:
-    """Return the provisions on secrecy in the report's cases and in those that they extend."""
+    """List the secrecy provisions in a report's cases and the cases that they extend."""
     case_ids = set(
         session.scalars(
             select(Record.case_id)
@@ -210,12 +210,13 @@ def _seat_valid_on(day: date) -> ColumnElement[bool]:
 
 
 def list_groups(session: Session) -> list[Body]:
+    """List today's preparatory groups."""
     bodies = organisation.list_bodies(session, clock.today())
     return [body for body in bodies if body.kind is BodyKind.PREPARATORY]
 
 
 def list_unassigned(session: Session) -> Sequence[Application]:
-    """Return the registered applications that no group is preparing."""
+    """List the applications in the registered state, which no group is preparing."""
     registered = select(Application).filter_by(state=ApplicationState.REGISTERED)
     return session.scalars(registered.order_by(Application.id)).all()
 
@@ -411,7 +412,7 @@ class ReadyRow:
 
 
 def list_ready_for_board(session: Session) -> list[ReadyRow]:
-    """Return the applications whose preparation is done and that are on no agenda, oldest first."""
+    """List applications ready for the board or with a group position, oldest first."""
     ended_rounds = (
         select(func.count())
         .where(

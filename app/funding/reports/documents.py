@@ -349,7 +349,7 @@ def iter_figure_rows(
     counts: Mapping[int, Sequence[FigureCount]],
     choices: Sequence[BreakdownChoice],
 ) -> Iterator[Row]:
-    """Yield every current figure as a spreadsheet row, with who reported it and when."""
+    """Yield a header and a row per current figure; money only from the latest report."""
     yield (
         "Insats",
         "Rapport",

@@ -70,7 +70,7 @@ def queue_returned(session: Session, initiative: Initiative, report: ProgressRep
 def queue_extension(
     session: Session, initiative: Initiative, report: ProgressReport, reason: str
 ) -> None:
-    """Notify the owner of the new deadline."""
+    """E-mail the owner the report's new deadline."""
     email = render_email(
         "funding/reports/email/extended.txt",
         initiative=initiative,
@@ -93,7 +93,10 @@ def list_awaited(session: Session, today: date) -> list[Awaited]:
 
 
 def iter_awaited(session: Session, schedules: Iterable[Schedule], today: date) -> Iterator[Awaited]:
-    """Yield one report per initiative, so that an owner who is far behind gets one e-mail."""
+    """Yield each initiative's next owed report, once it is near, overdue or returned.
+
+    There is only one per initiative, so that an owner who is far behind gets one e-mail.
+    """
     charter = organisation.get_charter(session)
     before, after = charter.report_days_before, charter.report_days_after
     for schedule in schedules:

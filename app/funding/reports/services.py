@@ -72,6 +72,7 @@ def _require_no_personal_numbers(text: str, field: str) -> None:
 
 
 def _validate_reason(reason: str) -> None:
+    """Refuse a reason that is empty or has a personnummer."""
     if not reason:
         raise DomainError("report.no_reason", field="reason")
     _require_no_personal_numbers(reason, "reason")
@@ -124,7 +125,7 @@ def save_report(
 def send_report(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
 ) -> None:
-    """Send a report: store its figures immutably and register its document in the case.
+    """Validate a report, freeze its figures, register it and notify the office.
 
     Raises:
         DomainError: the first of its faults, ``report.changed``, or why it is closed.
@@ -182,7 +183,7 @@ def send_report(
 def accept_report(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
 ) -> None:
-    """Accept the version that the office has read, and start the initiative if it is due."""
+    """Accept a report and e-mail the owner; start the initiative if it is due."""
     row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
     _transition(session, actor, row, ReportEvent.ACCEPT, "godkände rapporten")
     row.versions[-1].accepted_at = clock.now()
@@ -201,7 +202,7 @@ def return_report(
     version: int,
     reason: str,
 ) -> None:
-    """Send a report back to the owner with what has to change."""
+    """Return a report to the owner, and e-mail what has to change."""
     row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
     _validate_reason(reason)
     _transition(session, actor, row, ReportEvent.RETURN, f"skickade tillbaka rapporten: {reason}")
@@ -220,7 +221,7 @@ def begin_correction(
 def drop_correction(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
 ) -> None:
-    """Cancel a correction that has not been sent."""
+    """Cancel an unsent correction, restoring the answers that were last sent."""
     row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
     accepted = row.versions and row.versions[-1].accepted_at
     event = ReportEvent.KEEP_ACCEPTED if accepted else ReportEvent.KEEP_SENT
@@ -250,7 +251,10 @@ def extend_deadline(
     day: date | None,
     reason: str,
 ) -> None:
-    """Extend a report's deadline, which lateness, reminders and the payment hold follow."""
+    """Extend a report's deadline and e-mail the owner.
+
+    Lateness, reminders and the payment hold follow the new deadline.
+    """
     schedule = queries.get_schedule(session, initiative)
     day = domain.validate_extension(schedule.period(number), day, clock.today())
     _validate_reason(reason)

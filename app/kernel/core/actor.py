@@ -105,7 +105,10 @@ def has_role(*roles: Role) -> Predicate:
 
 
 def has_meeting_seat(actor: Actor | None, _obj: object | None) -> bool:
-    """Hold for a seat in the board, a presidium or a committee. Pair it with a check of which."""
+    """Return whether the user has a seat in the board, a presidium or a committee.
+
+    Combine it with a check of which body.
+    """
     return actor is not None and any(role in BOARD_ROLES for role, _ in actor.seats)
 
 

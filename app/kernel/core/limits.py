@@ -1,4 +1,4 @@
-"""Limits on what a stranger or a self-made login can cause; docs/reference/limits.md lists them."""
+"""Rate limits for anonymous visitors and self-registered users (docs/reference/limits.md)."""
 
 import ipaddress
 from collections.abc import Sequence
@@ -22,7 +22,10 @@ class Limit:
     refusal: str
 
     def check(self, times: Sequence[datetime]) -> None:
-        """Raise LimitReached if the uses within the window, the newest first, leave no room."""
+        """Raise LimitReached if ``times`` has reached the limit.
+
+        ``times`` are the uses within the window, newest first.
+        """
         if len(times) < self.most:
             return
         free_at = (times[self.most - 1] + self.window + MINUTE).astimezone(clock.STOCKHOLM)

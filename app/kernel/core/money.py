@@ -17,7 +17,7 @@ SENTENCES = {
 
 
 def to_ore(kronor: Decimal) -> int:
-    """Raises DomainError if the amount includes a fraction of an öre."""
+    """Convert kronor to öre; raise DomainError for a fraction of an öre."""
     ore = kronor * 100
     if ore != ore.to_integral_value():
         raise DomainError("money.unreadable")

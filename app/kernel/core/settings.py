@@ -24,7 +24,7 @@ def absolute_url(path: str) -> str:
 
 
 def has_public_address() -> bool:
-    """Say whether the public pages can be reached from outside this machine and its network."""
+    """Return whether the base URL's host looks reachable from the internet."""
     return environment.is_public(settings().base_url)
 
 

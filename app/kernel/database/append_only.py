@@ -83,6 +83,7 @@ def append_only(
 
 
 def _erasure_condition(table: Table, blanks: Mapping[str, str | None]) -> str:
+    """Build the SQL condition that an erasure names the row and only writes blanks."""
     is_named = f"table_name = '{table.name}' AND row_id = OLD.id"
     conditions = [f"EXISTS (SELECT 1 FROM erased_row WHERE {is_named})"]  # noqa: S608 -- no input
     conditions += [
@@ -112,7 +113,7 @@ def freeze_once_set(model: type[Base], key: str, *others: str, unless: str = "")
 
 
 def _as_comparable(table: Table, column: str, dialect: str) -> str:
-    """PostgreSQL has no equality for JSON."""
+    """Return the column as SQL, cast to text if JSON, which PostgreSQL cannot compare."""
     is_json = isinstance(table.c[column].type, JSON)
     return f"{column}::text" if is_json and dialect == "postgresql" else column
 
@@ -120,7 +121,7 @@ def _as_comparable(table: Table, column: str, dialect: str) -> str:
 def reject_unless(
     model: type[Base], name: str, condition: str, *, operation: str = "INSERT", message: str = ""
 ) -> None:
-    """Reject an INSERT, or another trigger event, unless a SQL condition on NEW and OLD holds."""
+    """Declare triggers that reject an operation unless a condition on NEW and OLD holds."""
     table = get_table(model)
     _add_rejecting_trigger(table, "sqlite", name, operation, f"NOT ({condition})", message=message)
     exception = f"'{message}'" if message else "'refused: %', TG_NAME"

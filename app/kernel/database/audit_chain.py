@@ -136,6 +136,7 @@ def _try_lock_tables(session: Session) -> bool:
 
 
 def _seal_table(session: Session, name: str) -> int:
+    """Add one seal over a table's next batch of unsealed rows, and return their number."""
     table, columns = SEALED_TABLES[name]
     rows = list(
         hash_rows(
@@ -272,6 +273,7 @@ append_only(AuditCheck)
 class AuditReport:
     """What a verification covered and found, and the newest seal."""
 
+    # A Swedish description of each thing that was checked.
     looked: tuple[str, ...]
     findings: tuple[Finding, ...]
     head: ChainHead | None
@@ -309,7 +311,7 @@ def _run_package_verifications(session: Session) -> Iterator[Verification]:
 
 
 def verify_chain(session: Session) -> list[Verification]:
-    """Recompute every seal and every sealed row."""
+    """Verify every seal, sealed row and erased row, and count the unsealed rows."""
     chain = list_seals(session)
     links = Verification(f"{len(chain)} kontrollsummor", tuple(_find_broken_links(chain)))
     seals_by_table: dict[str, list[AuditSeal]] = {}
@@ -377,6 +379,7 @@ def _follow_erasures(erasures: dict[tuple[int, str], str], row_id: int, sealed: 
 
 
 def _find_broken_links(chain: Iterable[AuditSeal]) -> Iterator[Finding]:
+    """Report seals whose own hash is wrong or that do not follow the preceding seal."""
     previous_sha256 = ""
     for seal in chain:
         place = f"audit_seal {seal.id}"

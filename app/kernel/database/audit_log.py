@@ -89,9 +89,10 @@ def record(
     sentence: str,
     **details: Any,
 ) -> None:
-    """Add an audit log entry. ``actor`` is None for the system's own actions (rule O4).
+    """Add an audit log entry (rule O4) and call the ``recorded`` hook.
 
-    The detail ``replaced`` holds [label, previous text] pairs, which event lists display.
+    ``actor`` is None for the system's own actions. In a ``batch``, both happen at its end. The
+    detail ``replaced`` holds [label, previous text] pairs, which event lists display.
     """
     values = {
         "user_id": actor.user_id if actor else None,
@@ -106,6 +107,7 @@ def record(
 
 
 def _add(session: Session, model: type[Base], subject: HasIdentity, values: dict[str, Any]) -> None:
+    """Add a timestamped log row about the subject, or queue it if a batch is open."""
     values |= {"at": clock.now(), "subject_type": subject.__tablename__}
     if _BATCH in session.info:
         session.info[_BATCH][model].append((subject, values))
@@ -140,7 +142,7 @@ def batch(session: Session) -> Iterator[None]:
 
 
 def get_batched_ids(session: Session) -> list[int]:
-    """Return the entries that batches have written; no flush has seen them as new objects."""
+    """Return the ids of the entries that batches inserted, which no flush has seen."""
     return cast("list[int]", session.info.setdefault(_BATCHED_IDS, []))
 
 

@@ -104,6 +104,7 @@ def prevent_id_reuse(*models: type[Base]) -> None:
 
 
 def _record_deleted_id(_mapper: object, connection: Connection, row: Any) -> None:
+    """On SQLite, remember the table's highest deleted id so that it is not reused."""
     if connection.dialect.name == "sqlite":
         statement = sqlite_insert(Counter).values(name=f"id:{row.__tablename__}", value=row.id)
         highest = {"value": func.max(Counter.value, row.id)}
@@ -121,6 +122,7 @@ def _assign_unused_id(_mapper: object, connection: Connection, row: Any) -> None
 
 @cache
 def _next_id_statement(table: str) -> Executable:
+    """Build the UPDATE that advances the table's id counter and returns the next id."""
     max_id = select(func.coalesce(func.max(Base.metadata.tables[table].c.id), 0)).scalar_subquery()
     statement = update(Counter).where(Counter.name == f"id:{table}")
     return statement.values(value=func.max(Counter.value, max_id) + 1).returning(Counter.value)

@@ -169,7 +169,11 @@ def get_table(model: type[Base]) -> Table:
 
 
 def make_engine(url: str, pool_size: int = 5) -> Engine:
-    """Create an engine. On SQLite it emits its own BEGIN and applies ``PRAGMAS``."""
+    """Create an engine with Klubba's pool, error scrubbing and per-database setup.
+
+    On SQLite it emits its own BEGIN and applies ``PRAGMAS``. On PostgreSQL it checks the encoding
+    and applies the time limits.
+    """
     is_sqlite = make_url(url).get_backend_name() == "sqlite"
     parameters = time_limits.CONNECTION_PARAMETERS.items()
     defaults = {name: value for name, value in parameters if name not in make_url(url).query}
@@ -227,6 +231,7 @@ def _strip_error_detail(context: sa.ExceptionContext) -> None:
 
 
 def _configure_sqlite(dbapi: Any, _record: object) -> None:
+    """Disable the driver's transactions, make a new file private, and apply ``PRAGMAS``."""
     # The driver's own transaction handling hides foreign keys and leaks savepoints.
     dbapi.isolation_level = None
     file = Path(dbapi.execute("PRAGMA database_list").fetchone()[2])
@@ -237,12 +242,13 @@ def _configure_sqlite(dbapi: Any, _record: object) -> None:
 
 
 def _begin_sqlite(connection: Any) -> None:
+    """Begin a transaction, taking the write lock at once unless it is read-only."""
     read_only = connection.get_execution_options().get("readonly")
     connection.exec_driver_sql("BEGIN" if read_only else "BEGIN IMMEDIATE")
 
 
 def init_app(app: Flask, url: str, pool_size: int = 5) -> None:
-    """Create the application's engines, and close the session at the end of each app context."""
+    """Create the engines, set request time limits, and close the session at teardown."""
     app.extensions["engine"] = make_engine(url, pool_size)
     app.extensions["reading_engine"] = app.extensions["engine"].execution_options(readonly=True)
     app.before_request(lambda: time_limits.use(time_limits.REQUEST))
@@ -289,9 +295,9 @@ def startup_engine(database_url: str) -> Iterator[Engine]:
 
 
 def truncate_wal(*, wait_ms: int = _BUSY_TIMEOUT_MS) -> bool:
-    """Empty SQLite's write-ahead log, which still holds old versions of rows. Commit first.
+    """Empty SQLite's write-ahead log; return False if a reader prevented it.
 
-    Returns False if a reader kept it from being emptied. Writers are held up while this waits.
+    The log still holds old versions of rows. Commit first. Writers are held up while this waits.
     """
     if not sqlite_path(engine()):
         return True
@@ -366,7 +372,7 @@ def new_transaction() -> Iterator[Session]:
 
 @contextmanager
 def committing(session: Session) -> Iterator[Session]:
-    """Commit the session at the end of the block, or roll back if the block raises."""
+    """Commit after the block, or roll back and run the ``after_rollback`` callbacks."""
     try:
         yield session
         session.commit()
@@ -459,7 +465,7 @@ class RetryingFlask(Flask):
     """Runs versioned forms one at a time, and retries a request that lost a race."""
 
     def dispatch_request(self) -> ResponseReturnValue:
-        """Dispatch the request. Each retry starts after a full rollback."""
+        """Dispatch the request, retrying after a full rollback if it loses a race."""
         for _ in range(MAX_ATTEMPTS - 1):
             try:
                 _lock_for_versioned_form()
@@ -475,10 +481,11 @@ class RetryingFlask(Flask):
 
 
 def _lock_for_versioned_form() -> None:
-    """Wait for other forms that carry a version, before the view reads what it compares it with.
+    """On PostgreSQL, take the lock that all forms with a version field share.
 
-    A form does not know its rows before the view has read them, and several pages may edit the
-    same ones, so all share one lock. It is released when the transaction ends.
+    It is taken before the view reads the stored version. A form does not know its rows before the
+    view has read them, and several pages may edit the same ones, so all share one lock. It is
+    released when the transaction ends.
     """
     if _is_safe_request() or engine().dialect.name != "postgresql":
         return
@@ -503,6 +510,7 @@ def try_lock(session: Session, name: str) -> bool:
 
 
 def _is_retryable(error: StaleDataError | DBAPIError) -> bool:
+    """True for stale data, integrity errors, serialization failures and deadlocks."""
     if isinstance(error, OperationalError):
         return getattr(error.orig, "sqlstate", None) in _RETRYABLE_SQLSTATES
     return True

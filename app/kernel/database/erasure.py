@@ -14,7 +14,7 @@ from app.kernel.database.erasure_log import ERASED_TEXT, ErasedRow, Erasure, Pen
 
 
 def overwrite(session: Session, erasure: Erasure, row: HasIdentity, **values: Any) -> None:
-    """Give a sealed row new values in erasable columns, and record its hash before and after."""
+    """Overwrite a sealed row's erasable columns, recording its hash before and after."""
     session.flush()
     table = SEALED_TABLES[row.__tablename__][0]
     before = _read_sealed_values(session, table, row.id)

@@ -13,7 +13,7 @@ ERASED_NAME = "(namnet är gallrat)"
 
 
 class Erasure(Base):
-    """One act of erasing. It names what went by number only."""
+    """One act of erasing. It identifies the erased material by number only."""
 
     __tablename__ = "erasure"
 

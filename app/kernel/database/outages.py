@@ -148,7 +148,7 @@ def diagnose_database_error(error: DBAPIError) -> Outage | None:
 
 
 def _is_wrong_path(error: BaseException, problem: storage.DiskProblem) -> bool:
-    """Check for a missing file that points to a bug in the program rather than to the disk."""
+    """Return whether an OSError is a missing or wrong path: a bug, not a disk outage."""
     return isinstance(error, OSError) and problem in {
         storage.DiskProblem.GONE,
         storage.DiskProblem.NO_FOLDER,

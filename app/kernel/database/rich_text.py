@@ -54,7 +54,7 @@ class RichTextAttribute:
         return RichText(words or "", stored["blocks"] if stored else None, notation)
 
     def __set__(self, row: object, value: str) -> None:
-        """Store a ``RichText``. A plain string, as code writes it, is taken for notation."""
+        """Store a ``RichText`` in the columns. A plain string is parsed as notation."""
         text = RichText.from_text(value, Notation.MARKED if self._marked else self._notation)
         is_marked = bool(self._marked) and text.own_blocks is None
         is_marked = is_marked and text.notation is Notation.MARKED

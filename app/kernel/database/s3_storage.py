@@ -107,6 +107,7 @@ class S3Storage(Storage):
         return self._list_keys(prefix)
 
     def probe(self) -> str:
+        """Write, read and delete a test object; remark if old versions may remain."""
         self.write_note(_PROBE, b"klubba check")
         try:
             self.read_note(_PROBE)

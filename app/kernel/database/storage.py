@@ -50,7 +50,7 @@ def write_file(path: Path, content: BinaryIO | bytes) -> None:
 
 
 def make_directory(path: Path) -> None:
-    """Create a directory and its parents so that they survive a power cut."""
+    """Create a private directory and its parents, synced to survive a power cut."""
     if path.is_dir():
         return
     make_directory(path.parent)
@@ -263,7 +263,7 @@ class Storage(ABC):
 
     @abstractmethod
     def open_unverified(self, sha256: str) -> BinaryIO:
-        """Open a file as it is: a backup keeps damaged ones too."""
+        """Open a file without checking its hash: a backup keeps damaged ones too."""
 
     @abstractmethod
     def write_unverified(self, sha256: str, file: BinaryIO) -> None:
@@ -303,7 +303,10 @@ class DiskStorage(Storage):
         return ""
 
     def list_names(self) -> list[str]:
-        """Raises PermissionError for a closed folder, which to ``glob`` would just look empty."""
+        """Return every file's SHA-256, sorted; raise PermissionError if unreadable.
+
+        To ``glob``, an unreadable folder would just look empty.
+        """
         folders = (path for path in _list_directory(self._root) if path.match("??"))
         paths = (path for folder in folders for path in _list_directory(folder))
         return sorted(path.name for path in paths if is_sha256(path.name))
@@ -348,6 +351,7 @@ class DiskStorage(Storage):
 
 
 def _list_directory(folder: Path) -> list[Path]:
+    """List a folder's entries; any error except PermissionError gives an empty list."""
     try:
         return list(folder.iterdir())
     except PermissionError:
@@ -397,7 +401,11 @@ def _temp_prefix(purpose: str) -> str:
 
 @contextmanager
 def temp_directory(purpose: str) -> Iterator[Path]:
-    """Yield an empty directory and remove it afterwards. ``purpose`` is in ``TEMP_PURPOSES``."""
+    """Clean up abandoned temporary directories, then yield a new, locked one.
+
+    Afterwards the programs that still use it are killed and it is removed. ``purpose`` is in
+    ``TEMP_PURPOSES``.
+    """
     clean_temp_directories()
     directory = Path(tempfile.mkdtemp(prefix=_temp_prefix(purpose)))
     with (directory / _PENDING_LOCK_FILE).open("w") as lock:
@@ -413,7 +421,7 @@ def temp_directory(purpose: str) -> Iterator[Path]:
 
 
 def clean_temp_directories() -> None:
-    """Remove the temporary directories left by killed processes."""
+    """Remove abandoned temporary directories, killing any programs still using them."""
     temp_root = Path(tempfile.gettempdir())
     for directory in [
         path for purpose in TEMP_PURPOSES for path in temp_root.glob(f"{_temp_prefix(purpose)}*")
@@ -444,6 +452,7 @@ def _remove_temp_directory(directory: Path) -> None:
 
 
 def _is_abandoned(directory: Path) -> bool:
+    """Return whether this user's directory is unlocked, or is old and has no lock file."""
     stat = directory.lstat()
     if directory.is_symlink() or not directory.is_dir() or stat.st_uid != os.getuid():
         return False
@@ -460,7 +469,7 @@ def _is_abandoned(directory: Path) -> bool:
 
 
 def kill_processes_in(directory: Path) -> None:
-    """Kill the programs started with files in a directory, and wait for them to exit.
+    """Kill this user's processes whose command line names the directory, and wait.
 
     A killed process lives until it is next scheduled, and may just have started another.
     """

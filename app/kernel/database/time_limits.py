@@ -52,6 +52,9 @@ def get_current() -> TimeLimits:
 
 
 def send(dbapi: Any, limits: TimeLimits) -> None:
-    """Set the limits on a PostgreSQL connection. They last only if the caller commits."""
+    """Set the limits on a PostgreSQL connection, except those the operator has set.
+
+    They last only if the caller commits.
+    """
     for name, seconds in asdict(limits).items():
         dbapi.execute(_SET_UNLESS_CONFIGURED, (str(round(seconds * 1000)), name))

@@ -77,7 +77,7 @@ _FILE_VERSION = table("file_version", column("sha256"), column("filename"), colu
 
 @conditions.component(FILES)
 def check_files() -> Iterator[CheckResult]:
-    """Check that every file the database refers to exists in storage."""
+    """Check that the storage is usable and holds the file of every file version."""
     files = storage.get_storage()
     try:
         remark = files.probe()
@@ -115,6 +115,7 @@ def check_files() -> Iterator[CheckResult]:
 
 
 def _read_filenames() -> dict[str, str]:
+    """Map the SHA-256 of every file version to its latest filename."""
     with read_only_session() as session:
         rows = session.execute(
             select(_FILE_VERSION.c.sha256, _FILE_VERSION.c.filename).order_by(_FILE_VERSION.c.id)
@@ -234,7 +235,7 @@ class _NoRedirectHandler(HTTPRedirectHandler):
 
 @conditions.component(ADDRESS)
 def check_public_url() -> Iterator[CheckResult]:
-    """Request our own health page through the public URL, as a visitor would."""
+    """Fetch our health page by the public URL, and check the reply, proxy and clock."""
     base_url = settings().base_url.rstrip("/")
     if base_url == f"http://127.0.0.1:{os.environ.get('PORT', '8000')}":  # the default
         if not settings().production:  # in production, ``startup`` reports the missing URL

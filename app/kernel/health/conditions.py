@@ -94,6 +94,7 @@ def _start_check(app: Flask, check: HealthCheck) -> Future[list[CheckResult]]:
 def _await_results(
     name: str, future: Future[list[CheckResult]], deadline: float
 ) -> list[CheckResult]:
+    """Wait for a check's results; a timeout or an exception becomes a result too."""
     try:
         return future.result(max(0.0, deadline - time.monotonic()))
     except TimeoutError:
@@ -112,5 +113,5 @@ def _await_results(
 
 
 def filter_stopped(results: Iterable[CheckResult]) -> list[CheckResult]:
-    """The results that need an administrator before things work again."""
+    """Return the results in state STOPPED, which need an administrator."""
     return [check_result for check_result in results if check_result.state is HealthState.STOPPED]

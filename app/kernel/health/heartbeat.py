@@ -107,7 +107,7 @@ class HealthReport:
 
     @property
     def healthy(self) -> list[tuple[str, str]]:
-        """(component, message) for each component that is healthy."""
+        """(component, message) for each check result that is OK."""
         return [
             (row.part, f"{row.sentence} {row.advice}".strip())
             for row in self.conditions
@@ -134,7 +134,7 @@ def load_report(session: Session) -> HealthReport | None:
 
 
 def current_failures(session: Session) -> list[CheckResult]:
-    """The failures that need attention now. An old report is ignored, as it may be out of date."""
+    """Return the STOPPED results; only the worker's if the saved report is too old."""
     beats = get_latest(session)
     worker_result = worker_health(session, beats.get(HeartbeatSource.WORKER))
     last_check = beats.get(HeartbeatSource.CHECK)
@@ -144,6 +144,7 @@ def current_failures(session: Session) -> list[CheckResult]:
 
 
 def _build_report(beat: Heartbeat, worker_result: CheckResult) -> HealthReport:
+    """Rebuild the saved report with a fresh result for the worker, worst first."""
     rows = [
         CheckResult(**{**row, "state": HealthState(row["state"])})
         for row in beat.told["conditions"]
@@ -154,7 +155,10 @@ def _build_report(beat: Heartbeat, worker_result: CheckResult) -> HealthReport:
 
 
 def run_checks_and_save() -> list[CheckResult]:
-    """Run the health checks and store the results. No transaction is held while they run."""
+    """Close the request's session, run the health checks, and store the results.
+
+    No transaction is held while they run.
+    """
     db.close_session()
     results = conditions.run_checks()
     with db.new_transaction() as session:
@@ -163,7 +167,7 @@ def run_checks_and_save() -> list[CheckResult]:
 
 
 def monitor_forever(app: Flask) -> None:
-    """Run the health checks forever: soon again after a failure, then with exponential backoff."""
+    """Run and save the health checks periodically, and sooner after a failure."""
     failed_runs = 0
     while True:
         with app.app_context():

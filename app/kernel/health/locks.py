@@ -17,6 +17,7 @@ _COUNT_LONG_WAITERS = text(
 
 
 def is_database_locked() -> bool:
+    """Return whether a save would have to wait more than ``WAIT_MS`` for its locks."""
     return _is_sqlite_locked() if db.sqlite_path(db.engine()) else _is_postgresql_locked()
 
 
@@ -37,7 +38,10 @@ def _is_sqlite_locked() -> bool:
 
 
 def _is_postgresql_locked() -> bool:
-    """Ask for the table locks of a writer. A locked row shows only when somebody waits for it."""
+    """Return whether a session has waited long for a lock, or a table cannot be locked.
+
+    A locked row shows only when somebody waits for it.
+    """
     with db.engine().connect() as connection:
         if connection.scalar(_COUNT_LONG_WAITERS, {"ms": WAIT_MS}):
             return True

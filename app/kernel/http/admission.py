@@ -33,6 +33,7 @@ class _Queue:
     def run(
         self, app: WSGIApplication, environ: WSGIEnvironment, start_response: StartResponse
     ) -> Iterable[bytes]:
+        """Run the request once a slot is free, or answer 503 if full and stalled."""
         may_wait_forever = self._patient.acquire(blocking=False)
         while not self._running.acquire(timeout=None if may_wait_forever else _POLL_SECONDS):
             if time.monotonic() - self._moved_at > _STALLED_SECONDS:

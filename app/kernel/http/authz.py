@@ -158,6 +158,7 @@ def init_app(app: Flask) -> None:
 
 
 def _check_access() -> Response | tuple[str, int] | None:
+    """Enforce the view's permission (403 if it has none), and CSRF and origin on writes."""
     if request.endpoint is None or request.endpoint == "static":
         return None
     view = current_app.view_functions[request.endpoint]
@@ -177,6 +178,7 @@ def _check_access() -> Response | tuple[str, int] | None:
 
 
 def _deny(actor: Actor | None) -> Response | tuple[str, int]:
+    """Answer 403 if signed in; otherwise redirect a GET to the login, or raise 401."""
     if actor is not None:
         abort(403)
     if request.method in {"GET", "HEAD"}:

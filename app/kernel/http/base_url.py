@@ -34,7 +34,7 @@ def use_flask_run_port(env: MutableMapping[str, str]) -> None:
 
 
 def init_app(app: Flask) -> None:
-    """Enable detection, but only in production and without KLUBBA_URL."""
+    """In production without KLUBBA_URL, learn the base URL from the office's requests."""
     config: Settings = app.extensions["settings"]
     if not config.production or config.given is None or "KLUBBA_URL" in config.given:
         return

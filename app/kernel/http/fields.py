@@ -94,7 +94,7 @@ class PrintedTextField(LongTextField):
         super().process_formdata([literal_signs.protect_signs(text, stored) for text in valuelist])
 
     def _value(self) -> str:
-        """Show posted text again with the empty cells that it began with."""
+        """Return the text to display, with the leading tabs that were posted."""
         posted: str = self.raw_data[0] if self.raw_data else ""
         return "\t" * (len(posted) - len(posted.lstrip("\t"))) + (self.data or "")
 

@@ -157,7 +157,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         )
 
     def validate_on_submit(self, extra_validators: Any = None) -> bool:
-        """Also reject a double submit, and let autosave go on without its invalid fields."""
+        """Validate a POST, rejecting a double submit; autosave may skip invalid fields."""
         if not super().validate_on_submit(extra_validators):
             return bool(self.is_submitted()) and self.skip_invalid_fields()
         if self.prevent_double_submit and cookie.pop("made", None) == _hash_post():
@@ -166,7 +166,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         return True
 
     def save_attempts(self) -> Iterator[None]:
-        """Yield once per attempt to save: once, then for autosave again without rejected fields."""
+        """Yield once to save, and again each time autosave skips a rejected field."""
         yield
         while self.summary_errors and self.skip_invalid_fields():
             yield
@@ -215,10 +215,12 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
             self._on_success()
 
     def _on_success(self) -> None:
+        """Remember this POST in the session, if double submits are to be rejected."""
         if self.prevent_double_submit:
             cookie["made"] = _hash_post()
 
     def _extend_conflict(self, conflict: EditConflict) -> None:
+        """Add the prefilled fields that differ from their stored values to the conflict."""
         self._add_differing_fields_to_conflict(
             conflict, (self[name] for name in self._prefilled_names if name in self)
         )
@@ -239,7 +241,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
     def _filter_differences(
         self, differences: Iterable[editing.ConflictField]
     ) -> Iterator[editing.ConflictField]:
-        """Drop differences without a field here, and make choices read-only (no name)."""
+        """Drop differences for fields not in this form, and make choices read-only."""
         choices = {
             field.name for field in self if isinstance(field, SelectFieldBase | BooleanField)
         }
@@ -409,6 +411,7 @@ class ConfirmForm(VersionForm):
     """
 
     def validate(self, extra_validators: Any = None) -> bool:
+        """Validate, and fail with a message if the posted version is not the stored one."""
         is_valid = bool(super().validate(extra_validators))
         self.version.data = self.version.object_data  # the page that follows shows what is stored
         if self._has_other_version():
@@ -462,12 +465,14 @@ class EditForm(VersionForm):
                 self._merge(self._three_way)
 
     def _is_linked(self, field: Field) -> bool:
+        """Whether the field is in the group that is merged as a single value."""
         if self.inseparable or field.short_name.startswith(self.linked_prefixes):
             return True
         is_number_or_list = isinstance(field, MoneyField | WholeNumberField | FieldList | FormField)
         return is_number_or_list and not self.has_independent_values
 
     def _may_be_behind(self, *, filled: bool) -> bool:
+        """Whether the stored data may have changed since the page was rendered."""
         # A form without stored data or a version holds only suggested defaults.
         return (filled and self.has_unversioned_data) or self.version.object_data not in {
             None,
@@ -475,6 +480,7 @@ class EditForm(VersionForm):
         }
 
     def _merge(self, merge: merging.ThreeWayMerge) -> None:
+        """Take over other users' changes, and update the version unless they conflict."""
         self._is_behind = True
         merge.take_theirs()
         self.version.token = self._version_token(merge.base_after_seeing(merge.theirs))
@@ -491,7 +497,10 @@ class EditForm(VersionForm):
         return f"{version or self._base_version} {merging.serialize(hashes)}"
 
     def _extend_conflict(self, conflict: EditConflict) -> None:
-        """Show only what both users changed; the rest is resubmitted and merged again."""
+        """Limit the conflict to what both users changed, and set its version tokens.
+
+        The rest is resubmitted and merged again.
+        """
         if not (self._three_way and self._is_behind):
             return super()._extend_conflict(conflict)
         if conflicts := self._three_way.conflicts:
@@ -515,7 +524,7 @@ class EditForm(VersionForm):
         return None
 
     def _add_group(self, conflict: EditConflict, fields: list[Field]) -> None:
-        """Show both versions of a value whole, including what is the same in them."""
+        """Add conflicting fields to the conflict, as two whole versions if composite."""
         if self.service_lists_conflicts or not _is_composite(fields):
             self._add_differing_fields_to_conflict(conflict, fields)
             return

@@ -20,6 +20,7 @@ class Logger(glogging.Logger):  # type: ignore[misc]  # gunicorn is not typed
 
 
 def _cut_request(record: logging.LogRecord) -> bool:
+    """Strip the URL or raw request from gunicorn's error records; never drop a record."""
     for beginning in _CUT_AFTER:
         if str(record.msg).startswith(beginning):
             record.msg, record.args = beginning, ()

@@ -37,6 +37,7 @@ class LogFormatter(logging.Formatter):
     default_msec_format = "%s.%03dZ"
 
     def format(self, record: logging.LogRecord) -> str:
+        """Format a record, masking e-mail addresses, tokens and personal numbers."""
         fields = [self.formatTime(record), record.levelname, f"{record.name}[{record.process}]"]
         message = super().format(record)
         if name := getattr(record, "association", "") or _get_fleet_name():

@@ -54,7 +54,7 @@ class ThreeWayMerge:
                 self._groups.append({name})
 
     def _has_same_ids(self, name: str, *sides: Hashes) -> bool:
-        """Tell whether a list has row ids, and on these sides the same ones as were submitted."""
+        """Whether a list has row ids, and each side has the same ones as were submitted."""
         first_row = next(iter(_filled_rows(self.parts[name])), [])
         id_columns = [index for index, cell in enumerate(first_row) if _is_hidden(cell)]
         tables = [_split_table(side[name]) for side in (self.submitted, *sides)]
@@ -64,6 +64,7 @@ class ThreeWayMerge:
         return all(other == ids[0] for other in ids)
 
     def _split_into_cells(self, name: str, rows: list[list[Any]]) -> None:
+        """Replace a list's part with one part per cell, on all three sides."""
         del self.parts[name]
         self._cells[name] = [[cell.name for cell in row] for row in rows]
         self.parts |= {cell.name: cell for cell in _flatten(rows)}

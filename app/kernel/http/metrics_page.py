@@ -14,7 +14,10 @@ _STARTED_KEY = "klubba.started"
 
 
 def init_app(app: Flask) -> None:
-    """Call this when every route is registered, and before the server forks."""
+    """If a metrics token is set, add ``/metrics`` and start counting requests.
+
+    Call this when every route is registered, and before the server forks.
+    """
     if not app.extensions["settings"].metrics_token:
         return
     app.add_url_rule("/metrics", "metrics", show_metrics)
@@ -40,6 +43,7 @@ def _on_request_started(_app: Flask) -> None:
 
 
 def _on_request_finished(app: Flask, response: Response) -> None:
+    """Count the request and its duration, except for static files and anonymous views."""
     # Rule ANON: nothing tells when a survey was answered, nor what its page fetched.
     view = app.view_functions.get(request.endpoint or "")
     if request.endpoint == "static" or getattr(view, "nameless", False):

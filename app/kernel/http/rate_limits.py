@@ -23,7 +23,7 @@ def client_network() -> str:
 
 
 def count_request(limit: Limit) -> None:
-    """Count a use by this login, or else by this network; the office is not counted.
+    """Count a use per user or network, and raise if over the limit; the office is exempt.
 
     Raises:
         LimitReached: when there is no room for it.

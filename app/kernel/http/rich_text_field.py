@@ -71,6 +71,7 @@ class RichTextField(LongTextField):
         self.data = value and RichText.from_text(value)
 
     def process_formdata(self, valuelist: list[Any]) -> None:
+        """Combine the posted words with the posted or stored formatting; note any error."""
         if not valuelist:
             return
         stored, words = self._text, _clean_words(valuelist[0])
@@ -86,6 +87,7 @@ class RichTextField(LongTextField):
             self._problem = self._problem or next(filter(None, map(_check_size, text.blocks)), "")
 
     def _read_tree(self) -> RichText:
+        """Parse the posted tree; if that fails, note the error and return empty text."""
         try:
             if len(self._posted_tree) <= _MAX_TREE_LENGTH:
                 return RichText.from_blocks(editor_tree.parse_tree(json.loads(self._posted_tree)))

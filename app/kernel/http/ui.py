@@ -136,7 +136,7 @@ def render_partial(template: str, /, **context: Any) -> Markup:
 
 
 def init_app(app: Flask) -> None:
-    """Register filters, extensions, template globals and the static file view."""
+    """Register filters, extensions, globals, the page context and the static file view."""
     app.jinja_env.filters.update(FILTERS)
     app.jinja_env.add_extension(ComponentsExtension)
     app.jinja_env.add_extension("jinja2.ext.do")

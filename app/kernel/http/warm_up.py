@@ -43,7 +43,7 @@ def configure_models() -> None:
 
 @freeze_loaded_objects()
 def load_shared(app: Flask) -> None:
-    """Load what needs no database. Calling it again does nothing."""
+    """Load the mappers, templates and search dictionary, once per application."""
     if app.extensions.get(_LOADED):
         return
     app.extensions[_LOADED] = True
@@ -87,6 +87,7 @@ def load_templates(app: Flask, cache_dir: Path) -> None:
 
 
 def _load_all(environment: Environment) -> None:
+    """Compile every HTML template, skipping those with a syntax error."""
     for name in sorted(environment.list_templates(extensions=["html"])):
         with suppress(TemplateSyntaxError):  # the archive's page has filters of its own
             environment.get_template(name)

@@ -224,6 +224,7 @@ def show_inline(response: Response) -> Response:
 
 
 def _add_security_headers(response: Response) -> Response:
+    """Add missing security headers, and no-store and the request id unless static."""
     headers = _HEADERS if request.endpoint == "static" else _PAGE_HEADERS
     if request.endpoint != "static":  # those are cached, and the id would be of another request
         headers = headers | {logs.REQUEST_ID_HEADER: logs.get_request_id()}
@@ -236,6 +237,7 @@ def _add_security_headers(response: Response) -> Response:
 
 
 def _render_error(code: int, *, status: int | None = None, **values: Any) -> ViewResponse:
+    """Render an error as a page or JSON; 403 and 404 echo a signed-in user's typed text."""
     status = status or code
     if wants_json():
         details = {"sentences": [values["explanation"]]} if values.get("explanation") else {}
@@ -250,6 +252,7 @@ def _render_error(code: int, *, status: int | None = None, **values: Any) -> Vie
 
 
 def _handle_http_error(error: HTTPException) -> ViewResponse:
+    """Render an HTTP error; 401 asks for a new login, and a mistyped URL is redirected."""
     code = error.code or 500
     if code == HTTPStatus.UNAUTHORIZED:
         return _handle_expired_login()
@@ -349,6 +352,7 @@ def too_large_message(message: str) -> Callable[[ViewT], ViewT]:
 
 
 def _handle_too_large(_error: RequestEntityTooLarge) -> ViewResponse:
+    """Drain the request body, then render the 413 page with the view's own message."""
     # Drain the request body, or the browser shows a broken connection instead of our page.
     stream = request.environ["wsgi.input"]
     remaining = min(request.content_length or 0, _MAX_DRAIN)

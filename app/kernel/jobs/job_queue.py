@@ -142,6 +142,7 @@ class JobQueue(LeaseQueue[R]):
         return true()
 
     def _run_job(self, lease: Lease, work: Callable[[Lease], None]) -> None:
+        """Run the work; on an error, postpone, retry or fail the job by the error's kind."""
         name = f"{self._job_model.__tablename__} {lease.row_id}"
         try:
             work(lease)
@@ -170,7 +171,10 @@ class JobQueue(LeaseQueue[R]):
                 self._postpone(lease, message, self._job_model.id == lease.row_id)
 
     def _postpone(self, lease: Lease, trouble: str, also_blocked: ColumnElement[bool]) -> None:
-        """Requeue the job behind the others that are blocked, so only one is tried at a time."""
+        """Requeue the job with fresh attempts, and delay the other blocked jobs too.
+
+        It goes behind them, so that only one is tried at a time.
+        """
         retry_at = clock.now() + state_machine.RETRY_DELAY
         with self.locked(lease) as (session, row):
             job: Any = row

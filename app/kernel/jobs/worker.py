@@ -80,6 +80,7 @@ def _run_periodic_tasks() -> None:
 
 
 def run_in_transaction(subscriber: Callable[[Session], None]) -> None:
+    """Run a task in its own transaction, or skip it if another worker holds its lock."""
     with db.new_transaction() as session:
         # Two workers would both find the same reminder due, and both queue it.
         if db.try_lock(session, f"{subscriber.__module__}.{subscriber.__qualname__}"):
@@ -87,7 +88,7 @@ def run_in_transaction(subscriber: Callable[[Session], None]) -> None:
 
 
 def run_logging_errors(work: Callable[[], object]) -> bool:
-    """Return whether ``work`` succeeded. A failure is logged, and retried next round."""
+    """Run ``work``, logging any exception instead of raising; return True on success."""
     try:
         work()
     except Exception as error:

@@ -90,7 +90,7 @@ def _send(session: Session, settings: Settings, mailer: Mailer, message: OutboxM
 
 
 def _record_sent(session: Session, message: OutboxMessage, *, saved_as_file: bool) -> None:
-    """Record the delivery, retrying while the database is busy; otherwise it is sent again."""
+    """Mark the message as sent, retrying the commit so that it is not sent again."""
     for delay in (*_COMMIT_RETRY_DELAYS, None):
         try:
             with db.committing(session):
@@ -109,6 +109,7 @@ def _record_sent(session: Session, message: OutboxMessage, *, saved_as_file: boo
 def _record_failure(
     session: Session, message: OutboxMessage, error: str, *, final: bool = False
 ) -> bool:
+    """Log the failure and schedule a retry, or give up if ``final``; always return True."""
     log.warning("Meddelandet %s skickades inte. %s", message.message_id, error)
     with db.committing(session):
         if final:
@@ -119,6 +120,7 @@ def _record_failure(
 
 
 def _postpone_all(session: Session, halted: HaltedError) -> None:
+    """Postpone all due messages by the error's delay; do nothing if it has none."""
     if not halted.retry_after:
         return  # shutting down: the next worker can continue at once
     log.warning("Ingen e-post kan skickas. %s", halted)

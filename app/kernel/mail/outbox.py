@@ -131,7 +131,7 @@ def claim_next(session: Session) -> OutboxMessage | None:
 
 
 def mark_sent(message: OutboxMessage, *, saved_as_file: bool = False) -> None:
-    """Mark the message as sent. If ``saved_as_file``, it has reached no one."""
+    """Mark the message as sent; ``saved_as_file`` notes that it was only written to disk."""
     message.sent_at, message.failed_at = clock.now(), None
     flag_modified(message, "failed_at")  # an erasure may have stopped it while it was being sent
     message.last_error = statuses.SAVED_AS_FILE_NOTE if saved_as_file else None

@@ -339,6 +339,7 @@ def _raise_no_mechanism(settings: Settings, mechanisms: list[str], login_method:
 
 
 def _raise_login_failed(settings: Settings, reply: Reply) -> NoReturn:
+    """Raise HaltedError for a refused login, or SMTPServerDisconnected for no reply."""
     host = settings.smtp_host
     if reply.code < 0:
         raise smtplib.SMTPServerDisconnected(reply.text)
@@ -412,6 +413,7 @@ class SmtpMailer(Mailer):
         self._ensure_connected()
 
     def _ensure_connected(self) -> smtplib.SMTP:
+        """Reuse the connection or reconnect; raise HaltedError after repeated breaks."""
         if self._server is not None:
             if self._try_reset(self._server):
                 return self._server
@@ -477,6 +479,7 @@ class SmtpMailer(Mailer):
         self._try_reset(server)
 
     def _send_envelope(self, server: smtplib.SMTP, smtp_envelope: Envelope, size: int) -> None:
+        """Check the server's size limit, then send MAIL FROM and each RCPT TO."""
         options = ["SMTPUTF8"] if smtp_envelope.utf8 else []
         if server.has_extn("size"):
             limit = int("0" + re.sub(r"\D", "", server.esmtp_features["size"]))
@@ -503,7 +506,7 @@ class SmtpMailer(Mailer):
             raise smtp_errors.classify_sender_reply(reply, sender, host)
 
     def _send_data(self, server: smtplib.SMTP, smtp_envelope: Envelope, content: bytes) -> None:
-        """Transmit the content. Once it is accepted, no later failure affects the outcome."""
+        """Send DATA and the content; raise UncertainError if the final reply is lost."""
         host = self._settings.smtp_host
         reply = self._send_command(server, "DATA", self._timeouts.data)
         if reply.code != _START_MAIL_INPUT:

@@ -118,7 +118,10 @@ def _format_error(error: str) -> str:
 
 
 def summarize(statuses: Iterable[DeliveryStatus]) -> str:
-    """Format as "12 av 14 brev har gått iväg, 2 kom inte fram". Omits those about to be sent."""
+    """Count e-mails by state in Swedish: "12 av 14 meddelanden har gått iväg, …".
+
+    Those about to be sent count only in the total.
+    """
     counts = Counter(status.state for status in statuses)
     omitted = {MailState.SENT, MailState.COMING}
     others = [

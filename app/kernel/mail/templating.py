@@ -71,7 +71,10 @@ def render_email(template: str, /, **context: object) -> Email:
 
 
 def _clean_subject(subject: str) -> str:
-    """Keep users' text from ending the header: by a line break, or one in an RFC 2047 word."""
+    """Join the subject's lines and break up "=?", to prevent header injection.
+
+    A line break can also be hidden in an RFC 2047 encoded word.
+    """
     return " ".join(subject.splitlines()).replace("=?", "= ?").strip()
 
 

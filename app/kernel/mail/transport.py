@@ -67,7 +67,7 @@ _QUEUED_ADVICE = "Meddelandena väntar, och skickas av sig själva när det är 
 
 @conditions.component(COMPONENT)
 def check_mail() -> Iterator[CheckResult]:
-    """Connect, log in and check that the server accepts our sender address. Sends nothing."""
+    """Check that an SMTP server is set and accepts our login and sender. Sends nothing."""
     config = settings()
     if not config.smtp_host:
         if config.production:

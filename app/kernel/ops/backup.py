@@ -162,9 +162,10 @@ class Manifest:
 def create_backup(
     engine: Engine, storage_dir: Path, target: Path, *, allow_missing: bool = False
 ) -> Manifest:
-    """Create a backup in the new directory ``target`` and return its manifest.
+    """Back up database, files, keys and templates to the new directory ``target``.
 
-    The files come from the application's storage. The seal's keys lie beside ``storage_dir``.
+    Returns the manifest, and leaves a note for the health check. The files come from the
+    application's storage. The seal's keys are stored beside ``storage_dir``.
 
     Raises:
         BackupError: if the target exists, a file that a row refers to is missing (unless
@@ -184,10 +185,10 @@ def create_backup(
 
 @contextmanager
 def _staging_directory(target: Path) -> Iterator[Path]:
-    """Yield a directory that is renamed to ``target`` on success and removed on failure.
+    """Remove abandoned staging directories, then yield one that becomes ``target``.
 
-    It is locked while this process lives, so that the next backup can recognize and remove what a
-    killed one left behind.
+    It is renamed on success and removed on failure. It is locked while this process lives, so that
+    the next backup can recognize and remove what a killed one left behind.
     """
     for leftover in target.parent.glob(f".*{_STAGING_MARKER}*"):
         with _try_lock(leftover) as is_abandoned:
@@ -220,6 +221,7 @@ def _try_lock(folder: Path) -> Iterator[bool]:
 def _write_backup(
     engine: Engine, storage_dir: Path, folder: Path, *, allow_missing: bool
 ) -> Manifest:
+    """Write the database snapshot, files, keys, templates and manifest to a folder."""
     taken_at = clock.now().isoformat()
     with backup_database.snapshot(engine, folder) as (connection, database_name):
         row_counts, seal = backup_database.count_rows(connection), _seal(connection)
@@ -373,6 +375,7 @@ def restore(engine: Engine, storage_dir: Path, source: Path) -> Manifest:
 
 
 def _restore_database(engine: Engine, backup_file: Path, manifest: Manifest) -> None:
+    """Restore the database, converting from SQLite if needed; verify and migrate it."""
     if manifest.database == backup_database.SQLITE_FILENAME and engine.dialect.name != "sqlite":
         with tempfile.TemporaryDirectory() as folder:
             file = Path(folder) / backup_file.name

@@ -201,7 +201,9 @@ _JOURNAL_SUFFIXES = ("-wal", "-shm", "-journal")
 
 
 def ensure_exists(engine: Engine) -> None:
-    """Reject a database that has no Klubba tables or does not exist; connecting would create it.
+    """Raise BackupError if the database is missing or has no Klubba tables.
+
+    A missing SQLite file is not connected to, since that would create it.
 
     Raises:
         BackupError: with the location that was tried.
@@ -275,7 +277,10 @@ def _has_rows(connection: Connection, name: str) -> bool:
 
 
 def clear(engine: Engine) -> None:
-    """Drop an empty database's tables and functions, or delete its SQLite files."""
+    """Drop all tables and Klubba's functions, or delete the SQLite files, unchecked.
+
+    The caller must have made sure that the database holds nothing to keep.
+    """
     file = sqlite_path(engine)
     engine.dispose()
     if file:

@@ -13,7 +13,10 @@ _WAIT_FOR_READERS_MS = 200  # writers wait as long, and the nightly check reads 
 
 
 def run_pending_cleanups() -> None:
-    """Do all that is queued. What a backup or a long reader holds up waits for the next round."""
+    """Remove released files that no row refers to, and clear old rows from SQLite.
+
+    What a backup or a long reader holds up waits for the next round.
+    """
     with db.new_session(read_only=True) as session:
         pending = {row.id: row.sha256 for row in session.scalars(select(PendingCleanup))}
     if not pending:
@@ -33,6 +36,7 @@ def run_pending_cleanups() -> None:
 
 
 def _remove_unreferenced(session: Session, checksums: set[str]) -> None:
+    """Remove those of the stored files that no row refers to, blocking uploads meanwhile."""
     # An upload of the same bytes inserts its row before it writes the file, so it is either seen
     # here or writes the file again afterwards. On SQLite this transaction is the only writer.
     if session.get_bind().dialect.name == "postgresql":

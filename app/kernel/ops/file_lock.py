@@ -46,6 +46,7 @@ def exclude_backups(engine: Engine, storage_dir: Path) -> Iterator[bool]:
 
 @contextmanager
 def _lock_directory(directory: Path, operation: int) -> Iterator[bool]:
+    """Lock a directory with flock; yield False only if another process holds the lock."""
     with ExitStack() as stack:
         is_free = True
         try:

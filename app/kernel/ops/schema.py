@@ -183,6 +183,7 @@ def compare_with_models(connection: Connection) -> SchemaProblem | None:
 
 
 def _iter_differences(connection: Connection) -> Iterator[str]:
+    """Describe in Swedish how tables, columns, CHECKs and triggers differ from the models."""
     columns: dict[str, dict[str, bool]] = defaultdict(dict)
     for table, column, not_null in _query(connection, _COLUMNS_SQL):
         columns[str(table)][str(column)] = bool(not_null)

@@ -15,11 +15,13 @@ checks: Hook[[], Iterable[CheckResult]] = Hook()
 
 
 def list_problems() -> list[CheckResult]:
+    """Run the decryption checks, including for queued e-mail, and return the failures."""
     results = [result for check in (*checks, _check_waiting_mail) for result in check()]
     return [result for result in results if result.state is not HealthState.OK]
 
 
 def _check_waiting_mail() -> Iterator[CheckResult]:
+    """Report queued e-mails whose links the present SECRET_KEY cannot decrypt."""
     with read_only_session() as session:
         bodies = session.scalars(select(OutboxMessage.body).where(*pending_filters()))
         count = sum(UNREADABLE_LINK in body for body in bodies)

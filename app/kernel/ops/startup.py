@@ -60,6 +60,7 @@ def _is_unset(config: Settings, name: str) -> bool:
 
 
 def _check_production(config: Settings) -> Iterator[SettingProblem]:
+    """Report problems with the secret, data locations, URL and e-mail in production."""
     if _is_unset(config, "SECRET_KEY") or environment.is_guessable(config.secret_key):
         yield SettingProblem(
             "SECRET_KEY",
@@ -86,6 +87,7 @@ def _check_production(config: Settings) -> Iterator[SettingProblem]:
 
 
 def _check_data_locations(config: Settings) -> Iterator[SettingProblem]:
+    """Report a database or file folder left at its default, unless KLUBBA_HOME is set."""
     if not _is_unset(config, "KLUBBA_HOME"):
         return
     alternative = (
@@ -104,6 +106,7 @@ def _check_data_locations(config: Settings) -> Iterator[SettingProblem]:
 
 
 def _check_base_url(config: Settings) -> Iterator[SettingProblem]:
+    """Report a missing, invalid, local or http KLUBBA_URL, and a missing proxy count."""
     is_local = environment.is_local(config.base_url)
     example = "Skriv KLUBBA_URL=https:// och det namn som besökare ska använda."
     if _is_unset(config, "KLUBBA_URL"):
@@ -137,6 +140,7 @@ def _check_base_url(config: Settings) -> Iterator[SettingProblem]:
 
 
 def _check_development(config: Settings) -> Iterator[SettingProblem]:
+    """Report an unrecognized KLUBBA_ENV, or a missing one with an https URL."""
     if config.unknown_kind:
         yield SettingProblem(
             "KLUBBA_ENV",
@@ -205,7 +209,10 @@ def load_settings(env: Mapping[str, str]) -> Settings:
 
 
 def validate_settings(app: Flask) -> None:
-    """Validate the settings before the first request is served.
+    """Refuse bad settings in a new installation; in an existing one only log them.
+
+    A command that serves no requests is refused only for unset data locations. A new production
+    server logs its set-up code.
 
     Raises:
         SettingsError: the installation is new, and its settings are not acceptable.
@@ -238,7 +245,7 @@ def _is_serving() -> bool:
 
 
 def _is_data_location_problem(config: Settings, problem: SettingProblem) -> bool:
-    """Say whether a command in production would put data in a location that nobody chose."""
+    """Return whether a problem concerns DATABASE_URL or KLUBBA_FILES in production."""
     return config.production and problem.name in {"DATABASE_URL", "KLUBBA_FILES"}
 
 

@@ -37,7 +37,10 @@ upgraded: Hook[[], None] = Hook()
 
 
 def upgrade_database(engine: Engine, revision: str, report: Callable[[str], None]) -> None:
-    """Migrate to ``revision``, reporting each step in Swedish as it happens.
+    """Migrate to ``revision``, copying a SQLite database first, and report each step.
+
+    The reports are in Swedish. The ``upgraded`` hook is called when existing data has reached the
+    newest schema.
 
     Raises:
         ClickException: the schema is newer or foreign, the revision is unknown, or the copy or

@@ -56,6 +56,7 @@ def _build_node(block: Block) -> Node:
 
 
 def _list_letters(text: str, formats: Iterable[Block]) -> list[Letter]:
+    """Pair each character of the text with its link, bold and italic marks."""
     columns: dict[str, list[Any]] = {
         key: [plain] * len(text) for key, plain in zip(_FORMAT_KEYS, _PLAIN, strict=True)
     }
@@ -147,6 +148,7 @@ def _join(parts: Iterable[list[Letter]], separator: str) -> list[Letter]:
 
 
 def _parse_point(attrs: Node) -> Block:
+    """Convert a list item's editor attributes to block keys: number, letter and level."""
     level, number = range(MAX_LIST_DEPTH).index(attrs["level"]), attrs["number"]
     list_attributes: Block = {}
     if attrs["list"] != "bullet":

@@ -62,7 +62,7 @@ def format_path(steps: Sequence[str | int]) -> str:
 
 
 def load(source: bytes | BinaryIO) -> Any:
-    """Parse a JSON file.
+    """Parse an untrusted JSON file, within the limits on size, depth and characters.
 
     Raises:
         ImportRefused: it is too large, not UTF-8, not JSON, or contains control characters.

@@ -128,7 +128,7 @@ def _month_keys(token: str) -> tuple[str, ...]:
 
 @lru_cache(maxsize=1 << 16)
 def _word_forms(word: str) -> tuple[str, ...]:
-    """The word, its lemma and its stem, without duplicates."""
+    """The word, its lemma, stem and respellings, without accents or duplicates."""
     lemma = (_dictionary().get_lemma(word, "sv") or word).lower()
     plain = _drop_accents(word)
     forms = plain, _drop_accents(_SYNONYMS.get(lemma, lemma)), _strip_ending(plain)
@@ -206,7 +206,7 @@ def _dictionary() -> DefaultStrategy:
 
 
 def load_dictionary(saved: Mapping[str, str] | None = None) -> Mapping[str, str]:
-    """Load the dictionary, so that no request has to wait for it.
+    """Load and return the dictionary, so that no request has to wait for it.
 
     That takes half a second, unless ``saved`` is what an earlier process got from here.
     """

@@ -1,4 +1,4 @@
-"""Keep the signs of newly typed text in plain fields, which are printed through the notation. Pure.
+"""Keep dashes, stars and tabs typed in plain fields from being read as notation. Pure.
 
 Stored text must keep its reading, so the notation cannot change. The typed text is adjusted
 instead, in spaces only: a narrow space beside a sign makes it an ordinary letter, and a short row
@@ -21,7 +21,7 @@ _ADDRESS = re.compile(r"://|www\.")
 
 
 def protect_signs(typed: str, stored: str = "") -> str:
-    """Return the text so that minus signs, stars and table heads print where they were typed.
+    """Adjust spacing so that minus signs, stars and table headers print as typed.
 
     Lines that are in ``stored`` are left as they are.
     """
@@ -57,6 +57,7 @@ def _protect_markers(lines: Sequence[str], old_lines: Container[str]) -> Iterato
 
 
 def _protect_stars(line: str) -> str:
+    """Put narrow spaces around stars inside words, so they are not read as emphasis."""
     if _STAR_BETWEEN_DIGITS.sub("", line).count("*") <= 1:  # emphasis takes two
         return line
     spaced = f"{_NARROW_SPACE}*{_NARROW_SPACE}"

@@ -155,6 +155,7 @@ def _parse_plain(text: str) -> Block:
 
 
 def _parse_block(line: str) -> Block:
+    """Parse a line as a list item, a heading or a paragraph, by its prefix."""
     for kind, prefix in (("punkt", BULLET), ("mellanrubrik", _HEADING)):
         match = prefix.match(line)
         if match:
@@ -208,6 +209,7 @@ def _find_separator(line: str) -> str:
 
 
 def _find_tab_separator(line: str) -> str:
+    """Return a tab if the line could be a tab-separated table row, or an empty string."""
     return _find_separator(line).strip("|")
 
 
@@ -231,7 +233,7 @@ def _split_cells(line: str, separator: str) -> list[str]:
 
 
 def _build_table_block(rows: list[list[str]], parse_text: TextParser, *, has_header: bool) -> Block:
-    """Build a table block: tab-separated cells, with every row padded to the longest."""
+    """Build a table block from rows, padding short rows and dropping empty columns."""
     column_count = max(map(len, rows))
     if len(rows[0]) == column_count - 1:  # trimming the text removed the empty top-left cell
         rows[0].insert(0, "")

@@ -43,7 +43,7 @@ def _parse_format(number_format: str, *, negative: bool) -> _Format:
 
 
 def display_value(value: object, number_format: str) -> Displayed:
-    """Format a cell's value."""
+    """Format a cell's value as Excel displays it: dates, percentages and scaled units."""
     if isinstance(value, int | float):
         return _display_number(value, _parse_format(number_format, negative=value < 0))
     if isinstance(value, datetime):
@@ -72,4 +72,5 @@ def _display_number(value: float, form: _Format) -> Displayed:
 
 
 def _write_decimal(number: str) -> str:
+    """Strip a decimal number's trailing zeros, and use a decimal comma."""
     return number.rstrip("0").rstrip(".").replace(".", ",")

@@ -22,7 +22,7 @@ class LimitError(ParseError):
 
 
 def open_archive(content: bytes) -> zipfile.ZipFile:
-    """Raises LimitError, or BadZipFile."""
+    """Open a zip archive; raise LimitError if it unpacks too large, or BadZipFile."""
     archive = zipfile.ZipFile(BytesIO(content))
     size = sum(part.file_size for part in archive.infolist() if "/media/" not in part.filename)
     if size > MAX_UNPACKED_MB * 1024**2:
@@ -48,7 +48,7 @@ def read_links(archive: zipfile.ZipFile, path: str) -> dict[str, tuple[str, str]
 
 
 def count_large_pictures(part: etree._Element) -> int:
-    """Count the pictures that may hold a table or a page of text; a logo or a signature cannot."""
+    """Count the pictures larger than a logo, which may hold a table or a page of text."""
     return sum(
         float(size.get("cx", 0)) > _LOGO_WIDTH and float(size.get("cy", 0)) > _LOGO_HEIGHT
         for size in part.iterfind(".//{*}pic/{*}spPr/{*}xfrm/{*}ext")

@@ -65,7 +65,7 @@ class RichText(str):  # noqa: SLOT000 -- it caches its blocks
         return str(self) if has_words(self.blocks, self) else format_words(self.blocks)
 
     def __eq__(self, other: object) -> bool:
-        """Compare the look too, if both have one."""
+        """Compare the words, and also the formatting if both are ``RichText``."""
         has_same_words = str(self) == (str(other) if isinstance(other, str) else other)
         if not has_same_words or not isinstance(other, RichText):
             return has_same_words
@@ -78,7 +78,10 @@ class RichText(str):  # noqa: SLOT000 -- it caches its blocks
     __hash__ = str.__hash__
 
     def strip(self, chars: str | None = None, /) -> str:
-        """Leave the ends alone: a tab there is an empty cell."""
+        """Strip ``chars`` if given; otherwise change only text that is all whitespace.
+
+        A tab at either end is an empty cell.
+        """
         stripped = super().strip(chars)
         return self if stripped and chars is None else stripped
 
@@ -102,10 +105,9 @@ class RichText(str):  # noqa: SLOT000 -- it caches its blocks
         return self.from_blocks(normalize_blocks(blocks), pattern.sub(replace, self.words))
 
     def retype(self, words: str) -> RichText:
-        """Return the text after its words were edited, without knowing how.
+        """Return a text with these edited words, keeping the look of unchanged blocks.
 
-        A block whose lines are still there keeps its look. Any other line is literal text, and
-        tabs make a table.
+        Any other line is literal text, and tabs make a table.
         """
         if has_words(self.blocks, words):
             return RichText(words, self.blocks)
@@ -119,7 +121,7 @@ def has_own_blocks(text: str) -> TypeGuard[RichText]:
 
 
 def substitute(pattern: re.Pattern[str], replace: Replacement, text: str) -> str:
-    """Do ``pattern.sub`` in text with blocks of its own, or in notation."""
+    """Apply ``pattern.sub`` to any text, keeping the blocks of one that has its own."""
     return text.substitute(pattern, replace) if has_own_blocks(text) else pattern.sub(replace, text)
 
 
@@ -170,6 +172,7 @@ def unquote_cells(text: str) -> str:
 
 
 def _match_blocks(lines: Iterable[str], blocks: Iterable[Block]) -> Iterator[Block]:
+    """Yield blocks for the lines, reusing each old block whose text is unchanged."""
     unused: defaultdict[tuple[str, ...], deque[Block]] = defaultdict(deque)
     heads = {}  # whether a table that begins with the line has a head row
     for block in blocks:

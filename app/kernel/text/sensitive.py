@@ -217,6 +217,7 @@ class SensitiveFinding:
 
     @property
     def why(self) -> str:
+        """The Swedish explanation of why this kind of content matters."""
         return _EXPLANATIONS[self.what]
 
     @property

@@ -19,6 +19,7 @@ class SheetObjects:
     embedded: int = 0
 
     def describe(self) -> Iterator[str]:
+        """Yield a Swedish phrase for each kind of object that the sheet has."""
         if self.text_boxes:
             yield f"text i textruta: {unread.quote_all(self.text_boxes)}"
         if self.notes:

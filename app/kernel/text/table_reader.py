@@ -36,7 +36,7 @@ _SAVE_AS_HINT = "Spara den som Excel-arbetsbok (.xlsx) eller CSV."
 
 
 def read_sheets(content: bytes) -> list[FileSheet]:
-    """Read a workbook, or a text file as a single sheet. A hidden sheet is only named.
+    """Read a workbook, or a text file as one sheet; hidden sheets come without cells.
 
     Raises:
         ParseError: the file is password-protected, corrupt, too long or of another format.
@@ -60,6 +60,7 @@ def read_sheets(content: bytes) -> list[FileSheet]:
 
 
 def _as_unread_sheet(sheet: FileSheet) -> FileSheet:
+    """Replace a hidden sheet's cells with a description of what is left unread."""
     unread = (describe_sheet(sheet.name, sheet.rows, hidden=True),) if sheet.cells else ()
     return FileSheet(sheet.name, [], hidden=True, unread=unread)
 
@@ -82,7 +83,7 @@ def _read_zip(content: bytes) -> list[FileSheet]:
 
 
 def limit_rows(text: str, max_rows: int = MAX_ROWS) -> str:
-    """Return a long text with its rows of bare separators emptied. Raises LimitError.
+    """Raise LimitError for too many filled rows; blank a long text's separator-only rows.
 
     Excel saves every formatted row to CSV, so only filled rows count.
     """
@@ -101,7 +102,7 @@ def as_plain_text(text: str) -> str | None:
 
 
 def decode_text(content: bytes) -> str:
-    """Decode a text file, guessing its encoding."""
+    """Decode a text file, guessing its encoding and repairing double-encoded UTF-8."""
     if content[:2] in {b"\xff\xfe", b"\xfe\xff"}:
         return content.decode("utf-16")
     head = content[:200]
@@ -164,6 +165,7 @@ def _parse_rows(text: str, separator: str, max_rows: int | None = None) -> list[
 
 
 def _separator_score(text: str, separator: str) -> tuple[float, int]:
+    """Score a delimiter on the first rows: (rows that it splits, most common width)."""
     widths = Counter(len(row) for row in _parse_rows(text, separator, _SAMPLE_ROWS) if len(row) > 1)
     width, row_count = max(widths.items(), key=lambda entry: entry[::-1], default=(0, 0))
     # Commas also occur in names and amounts, and rows may omit their trailing empty cells.

@@ -36,7 +36,7 @@ _MAX_COLUMN_WIDTH = 48  # characters
 
 
 def to_csv(header: Sequence[str], rows: Iterable[Row]) -> bytes:
-    """Write CSV that Swedish Excel opens on a double click: semicolons and a UTF-8 BOM."""
+    """Write CSV for Swedish Excel (semicolons, UTF-8 BOM), masking personnummer."""
     buffer = io.StringIO()
     writer = csv.writer(buffer, delimiter=";", lineterminator="\r\n")
     writer.writerow(header)
@@ -77,7 +77,7 @@ def new_workbook(buffer: io.BytesIO, title: str, made_on: date) -> xlsxwriter.Wo
 
 
 def to_xlsx(title: str, header: Sequence[str], rows: Iterable[Row], *, made_on: date) -> bytes:
-    """Write a one-sheet workbook with a frozen header, filters, and typed numbers and dates."""
+    """Write a one-sheet workbook with filters and typed cells, masking personnummer."""
     buffer = io.BytesIO()
     book = new_workbook(buffer, title, made_on)
     sheet = book.add_worksheet(title[:31])

@@ -1,4 +1,4 @@
-"""Words for what a reader leaves out of a file or a pasted table, shown under "Läses inte in"."""
+"""Swedish descriptions of what an import skips, shown under "Läses inte in"."""
 
 import re
 from collections.abc import Iterable, Sequence

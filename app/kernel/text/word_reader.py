@@ -78,7 +78,7 @@ class Document:
 
 
 def read_document(archive: zipfile.ZipFile, *, mark_pages: bool = False) -> Document | None:
-    """Return None for an archive that is not Word's.
+    """Read a Word file's body, margins and notes; return None if it is not a Word file.
 
     With ``mark_pages``, the text has ``PAGE_MARK`` where Word noted that a page began.
     """
@@ -101,6 +101,10 @@ def read_document(archive: zipfile.ZipFile, *, mark_pages: bool = False) -> Docu
 
 
 def _list_unread(root: etree._Element, notes: tuple[Block, ...]) -> Iterator[str]:
+    """Describe the notes, objects, charts, equations and pictures that are not read.
+
+    Also strips the skipped elements from ``root``.
+    """
     if quotes := unread.quote_all(paragraph.text for paragraph in iter_paragraphs(notes)):
         yield f"Fotnoter och slutkommentarer: {quotes}."
     etree.strip_elements(root, *_SKIPPED_TAGS)

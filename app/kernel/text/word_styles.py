@@ -18,7 +18,7 @@ def _qualify(path: str) -> list[str]:
 
 
 def get_value(element: etree._Element | None, path: str) -> str | None:
-    """Return the value at a path of Word's names; "1" for a switch that is only there."""
+    """Return ``w:val`` at a path like "pPr/pStyle"; "1" if it has none, None if absent."""
     for tag in _qualify(path):
         element = None if element is None else next(element.iterchildren(tag), None)
     return None if element is None else element.get(f"{W}val", "1")
@@ -66,7 +66,10 @@ class Numbering:
         self._begun: set[tuple[str | None, int]] = set()
 
     def count_paragraph(self, holders: list[etree._Element]) -> str:
-        """Count a paragraph, given with its styles, and return what Word writes in front of it."""
+        """Advance the list counters for a paragraph, and return its number or bullet.
+
+        ``holders`` are the paragraph and its styles.
+        """
         list_id = _get_first_value(holders, "pPr/numPr/numId")
         if list_id not in self._lists:
             return ""

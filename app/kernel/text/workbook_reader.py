@@ -163,6 +163,7 @@ class _Workbook:
                 yield FileSheet(name, self._lay_out(grid), hidden, cautions, unread, boxes)
 
     def _collect(self, path: str) -> _Grid:
+        """Stream a sheet's filled cells, merges and hidden columns, enforcing the limits."""
         grid, number, filled = _Grid(), 0, 0
         for element in self._stream(path, "{*}row", "{*}col", "{*}mergeCell"):
             tag = element.tag.rpartition("}")[2]
@@ -181,6 +182,7 @@ class _Workbook:
         return grid
 
     def _collect_row(self, grid: _Grid, number: int, row: etree._Element) -> int:
+        """Add a row's filled cells and remarks to the grid; return the number of cells."""
         cells, column, hidden = {}, 0, _is_hidden(row, "ht")
         for element in row.iterchildren("{*}c"):
             letters = element.get("r", "").rstrip("0123456789")
@@ -228,6 +230,7 @@ class _Workbook:
         return self._read_number(stored, style)
 
     def _read_number(self, stored: str, style: _Style) -> Any:
+        """Parse a number, or a date or time if its style says so ("#VALUE!" if invalid)."""
         number = int(stored) if stored.lstrip("-").isdecimal() else float(stored)
         if not style.is_date:
             return int(number) if float(number).is_integer() else number
@@ -254,6 +257,7 @@ class _Workbook:
                     row[left] = corner
 
     def _lay_out(self, grid: _Grid) -> list[list[SheetCell]]:
+        """Convert the sparse grid to rows of cells, shortening long runs of empty columns."""
         filled = set[int]().union(*grid.rows.values())
         columns = sorted({n for last in filled for n in range(max(1, last - _MAX_GAP), last + 1)})
         last_row = max(grid.rows, default=0)
@@ -265,6 +269,7 @@ class _Workbook:
         return rows
 
     def _list_cautions(self, name: str, grid: _Grid) -> tuple[str, ...]:
+        """Return Swedish warnings about hidden rows and columns, and struck-through text."""
         columns = [
             column
             for column in set[int]().union(*grid.rows.values())
@@ -344,6 +349,7 @@ def _join_runs(runs: _Runs, *, struck: bool) -> tuple[str, bool, bool]:
 
 
 def _simplify_moment(value: Any) -> Any:
+    """Turn a duration into a time of day, and a datetime at midnight into a date."""
     if isinstance(value, timedelta):
         return (datetime.min + value % timedelta(days=1)).time()  # noqa: DTZ901 -- time of day only
     return value.date() if isinstance(value, datetime) and value.time() == time(0) else value

@@ -164,6 +164,7 @@ def compute_changes_since_summons(
 def _build_item_contexts(
     items: Sequence[ItemRow], proposal_intro: str, starts_at: time
 ) -> list[Context]:
+    """Build each item's summons context, with its estimated starting time."""
     times = agenda.format_starting_times(
         starts_at, [item.details.planned_minutes for item in items]
     )

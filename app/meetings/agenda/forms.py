@@ -238,6 +238,7 @@ class NewHeadingsForm(forms.Form):
 
     @property
     def lines(self) -> tuple[str, ...]:
+        """The headings, one per line, without bullets or list numbering."""
         return split_headings(self.headings.data or "")
 
     def validate_headings(self, _field: Field) -> None:

@@ -60,7 +60,7 @@ class Meeting(Base):
     convener_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     state: Mapped[MeetingState] = mapped_column(default=MeetingState.PLANNED)
     cancelled_because: Mapped[str] = mapped_column(default="")
-    # e-mail recipients who have not opened it
+    # Whether to remind e-mail recipients who have not opened the summons.
     remind_unopened: Mapped[bool] = mapped_column(default=False)
     calendar_uid: Mapped[str] = mapped_column(unique=True)  # the same through updates and cancel
     calendar_sequence: Mapped[int] = mapped_column(default=0)
@@ -130,6 +130,7 @@ class AgendaItem(Base):
 
     @property
     def ruling_texts(self) -> tuple[str, ...]:
+        """The att-satser that come from the proposed ruling; empty without one."""
         return tuple(self.ruling["clauses"]) if self.ruling else ()
 
     @property
@@ -269,6 +270,7 @@ class Summons(Base):
 
     @property
     def outside(self) -> OutsideSending | None:
+        """When and how the summons was sent outside Klubba, or None."""
         return build_sending(self.outside_on, self.outside_method)
 
     @property

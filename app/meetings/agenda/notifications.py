@@ -84,6 +84,10 @@ def build_calendar_event(meeting: Meeting, summary: str, *, cancelled: bool) -> 
 
 
 def _build_event(meeting: Meeting, mailing: Mailing, reply_link: str, *, cancelled: bool) -> Event:
+    """Build the e-mail's calendar event, with organiser, description and links.
+
+    The recipient's own link to the papers is left out, since calendars are shared.
+    """
     event = build_calendar_event(meeting, f"{meeting.body.name} sammanträder", cancelled=cancelled)
     reply = reply_link and render_text(
         "meetings/agenda/email/_calendar_reply.txt", reply_link=reply_link
@@ -160,6 +164,7 @@ def _render_summons(meeting: Meeting, mailing: Mailing, person: Convenee, reply_
 
 
 def _render_cancellation(meeting: Meeting, mailing: Mailing) -> Email:
+    """Render the e-mail that the meeting is cancelled, or the person no longer called."""
     when = _format_announced_day(meeting, mailing)
     if meeting.state is MeetingState.CANCELLED:
         return render_email(
@@ -188,6 +193,7 @@ def _format_announced_day(meeting: Meeting, mailing: Mailing) -> str:
 
 
 def _format_time(summons: Mapping[str, Any]) -> str:
+    """Return the day and hours from a summons context."""
     time = summons.get("tid", {})
     return f"{time.get('dag', '')} {time.get('klockslag', '')}".strip()
 
@@ -197,7 +203,7 @@ def _describe_attachments(*, with_packet: bool) -> str:
 
 
 def attach_packet(message: OutboxMessage, packet: FileVersion) -> None:
-    """Add the packet to a summons that is still in the outbox."""
+    """Attach the packet to a queued summons e-mail, and mention it in the body."""
     message.attachments = [*message.attachments, to_attachment(packet)]
     message.body = message.body.replace(
         _describe_attachments(with_packet=False), _describe_attachments(with_packet=True)
@@ -207,7 +213,7 @@ def attach_packet(message: OutboxMessage, packet: FileVersion) -> None:
 def queue_reminder(
     session: Session, *, meeting: Meeting, summons: Summons, person: Convenee, link: str
 ) -> None:
-    """Remind someone who has not opened the summons."""
+    """Queue a reminder e-mail to someone who has not opened the summons."""
     email = render_email(
         "meetings/agenda/email/summons_reminder.txt",
         meeting=meeting,
@@ -252,7 +258,7 @@ def render_substitute_released(meeting: Meeting, *, regular: str, regular_attend
 
 
 def render_absence_receipt(meeting: Meeting, *, substitute: str, link: str) -> Email:
-    """``substitute`` is empty if nobody is left to ask."""
+    """Render the receipt for a reported absence; ``substitute`` is empty if none is left."""
     return render_email(
         "meetings/agenda/email/absence_receipt.txt",
         meeting=meeting,

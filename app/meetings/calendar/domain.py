@@ -103,6 +103,7 @@ def propose_meeting_days(
 
 
 def _same_weekday_in_year(day: date, year: int) -> date:
+    """Return the same ISO week and weekday in another year, clamped to that year."""
     week = min(day.isocalendar().week, _LAST_COMMON_WEEK)
     same_weekday = date.fromisocalendar(year, week, day.isoweekday())
     return max(date(year, 1, 1), min(same_weekday, date(year, 12, 31)))
@@ -126,9 +127,9 @@ def _describe_day_off(day: date) -> str:
 
 
 def check_meeting_plan(days: Iterable[date], year: int, today: date) -> list[str]:
-    """Return Swedish warnings about a year's meeting days (rules F18, F20).
+    """Warn of days off, meetings too close, and none for the budget or annual report.
 
-    Past days cannot be changed, so they give no warnings.
+    The warnings are in Swedish (rules F18, F20). Past days cannot be changed, so they give none.
     """
     sorted_days = sorted(set(days))
     coming = [day for day in sorted_days if day >= today]
@@ -157,6 +158,7 @@ def check_meeting_plan(days: Iterable[date], year: int, today: date) -> list[str
 
 
 def _lacks_meeting_between(first: date, last: date, days: Iterable[date], today: date) -> bool:
+    """Return whether a period that has not yet ended has no meeting."""
     return today <= last and not any(first <= day <= last for day in days)
 
 
@@ -223,6 +225,7 @@ class Duty:
 
     @property
     def shown_reference(self) -> str:
+        """The reference for display; "Inte aktuellt" if the duty does not apply."""
         return NOT_OURS_LABEL if self.reference == NOT_OURS else self.reference
 
 

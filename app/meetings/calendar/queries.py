@@ -155,7 +155,7 @@ def get_feed_owner_id(session: Session, token: str) -> int:
 
 
 def list_feed_meetings(session: Session, actor: Actor, since: date) -> Sequence[Meeting]:
-    """Return the meetings from a day on that a user may see; all of them for the office."""
+    """Return the meetings of the user's bodies from a day on; all for the office."""
     body_ids = [body_id for _, body_id in actor.seats if body_id is not None]
     body_filter = () if is_office(actor, None) else (Meeting.body_id.in_(body_ids),)
     return agenda_queries.list_meetings_where(session, Meeting.held_on >= since, *body_filter)

@@ -54,6 +54,7 @@ def _find_board_plan(session: Session, year: int) -> MeetingPlan | None:
 
 
 def _compute_plan_version(plan: MeetingPlan) -> int:
+    """Return a checksum of the plan's days, start times and places, to detect edits."""
     return editing.content_version([(day.held_on, day.starts_at, day.place) for day in plan.days])
 
 
@@ -184,7 +185,7 @@ def adopt(year: int) -> ViewResponse:
 @pages.route(f"{YEAR}/nytt", methods=GET_POST)
 @requires(domain.MAKE_PLAN)
 def add_day(year: int) -> ViewResponse:
-    """Add a meeting to the plan."""
+    """Add a day to the plan; in an adopted plan it becomes a meeting at once."""
     plan, form = _get_board_plan_or_404(db.session(), year), DayForm()
     if not form.is_submitted():
         form.prefill(plan.days[-1] if plan.days else None)

@@ -62,6 +62,7 @@ def propose_plan(session: Session, *, actor: Actor | None, body_id: int, year: i
 
 
 def _propose_days(session: Session, plan: MeetingPlan) -> None:
+    """Add the year's existing meetings to the plan, and future days from an earlier year."""
     existing_meetings = queries.list_meetings_in_year(session, body_id=plan.body_id, year=plan.year)
     plan.days += [queries.wrap_as_planned_day(meeting) for meeting in existing_meetings]
     earlier_year = queries.find_previous_meeting_year(session, body_id=plan.body_id, year=plan.year)
@@ -149,6 +150,7 @@ def remove_day(session: Session, *, actor: Actor | None, plan: MeetingPlan, day_
 
 
 def _get_editable_day(plan: MeetingPlan, day_id: int) -> PlannedMeeting:
+    """Return a day of the plan; raise DomainError if it has become a meeting."""
     planned_day = queries.get_planned_day(plan, day_id)
     if planned_day.meeting_id is not None:
         raise DomainError("plan.already_meeting")

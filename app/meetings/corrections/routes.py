@@ -165,7 +165,7 @@ def review(day: date, number: int) -> ViewResponse:
 @pages.post(f"{_NEW_CORRECTION_PATH}/underteckna")
 @requires(MAKE_CORRECTIONS)
 def sign(day: date, number: int) -> ViewResponse:
-    """Sign the rättelse."""
+    """Sign the rättelse after re-authentication; a second submit signs nothing."""
     meeting = _get_correctable_meeting(day, number)
     form = _build_form(SignCorrectionForm, meeting, number)
     for row in queries.list_meeting_corrections(db.session(), meeting.id):
@@ -252,6 +252,7 @@ def _render_review_page(
 
 
 def _get_correction_or_404(day: date, number: int) -> Correction:
+    """Return a meeting's rättelse by number, if the user may read it."""
     meeting = _get_attested_meeting_or_404(day)
     return queries.get_correction(db.session(), meeting_id=meeting.id, number=number)
 

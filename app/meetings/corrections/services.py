@@ -94,6 +94,7 @@ def find_ruling(session: Session, paragraph: Paragraph) -> tuple[RuledMatter, Ma
 def _validate_correction(
     session: Session, correction: CorrectionRequest, paragraph: Paragraph, row: Mapping[str, Any]
 ) -> CorrectionRequest:
+    """Validate a correction of the text or of the ruling, and return it as worded."""
     matter, in_effect = find_ruling(session, paragraph) or (None, None)
     if correction.ruling is not None:
         if matter is None or in_effect is None or not matter.accepts_ruling:
@@ -159,10 +160,11 @@ def sign_correction(
     sha256: str,
     credentials: Mapping[str, str],
 ) -> Correction:
-    """Sign and store a rättelse of § ``number``; the attested minutes are unchanged (rule UNL).
+    """Sign, store and register a rättelse, apply any new ruling, and order its PDF.
 
-    ``sha256`` is the hash of the document that the signer read. ``credentials`` has the credentials
-    for :func:`confirm_strongly`.
+    The attested minutes are unchanged (rule UNL). ``number`` is the § number, and ``sha256`` the
+    hash of the document that the signer read. ``strong`` has the credentials for
+    :func:`confirm_strongly`.
 
     Raises:
         DomainError: what :func:`prepare_correction` and :func:`confirm_strongly` raise;

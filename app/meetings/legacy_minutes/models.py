@@ -76,6 +76,7 @@ class EarlierParagraph(Base):
 
     @property
     def version(self) -> int:
+        """A checksum of the editable fields, for detecting edit conflicts."""
         return content_version(
             (self.heading, self.case_number, self.decision_lines, self.confirmed)
         )

@@ -118,7 +118,7 @@ def select_secret_minutes_ids() -> Select[int]:
 def find_last_headings(
     session: Session, body_id: int, day: date
 ) -> tuple[date, dict[int, str]] | None:
-    """Return the day of a body's last minutes before a day, and its open headings by §."""
+    """Return the day and public headings by § of the last non-secret minutes before a day."""
     last_minutes = session.scalar(
         select(EarlierMinutes)
         .where(EarlierMinutes.body_id == body_id, EarlierMinutes.held_on < day)

@@ -39,7 +39,7 @@ pages = Blueprint("earlier", __name__, url_prefix="/tidigare-protokoll")
 @pages.get("/<int:minutes_id>")
 @requires(READ_EARLIER)
 def read(minutes_id: int) -> ViewResponse:
-    """Show imported minutes: their text as written, and their files."""
+    """Show imported minutes and their files; secret ones need access to the register."""
     minutes = _get_authorized_minutes(minutes_id)
     records = register.list_records(db.session(), minutes.case_id)
     files = _list_readable_files(minutes, records)

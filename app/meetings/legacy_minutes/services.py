@@ -45,6 +45,7 @@ def _find_same_meeting(
 
 
 def _validate_facts(facts: EarlierFacts) -> None:
+    """Refuse minutes with a future date, or with a § number that occurs twice."""
     if facts.held_on > clock.today():
         raise DomainError("earlier.not_held", field="held_on", day=facts.held_on)
     for number, occurrences in Counter(paragraph.number for paragraph in facts.paragraphs).items():
@@ -86,6 +87,7 @@ def import_minutes(
 def _create_minutes(
     session: Session, actor: Actor | None, body_id: int, facts: EarlierFacts
 ) -> EarlierMinutes:
+    """Create the imported minutes' row and a closed case for their files, and log it."""
     # The number is outside the series: the office's own register may come in later.
     base_number = f"{OWN_CASE}{facts.held_on}"
     case_numbers = (
@@ -130,6 +132,7 @@ def _register_file(
     filename: str,
     content: bytes,
 ) -> None:
+    """Store and register the file, and mark it as secret if anything in it is withheld."""
     numbers = format_paragraph_range(paragraph.number for paragraph in facts.paragraphs)
     title = f"Protokoll {facts.held_on} {numbers}".strip()
     file = files.store(
@@ -162,6 +165,7 @@ def _register_file(
 
 
 def _create_paragraph(facts: EarlierParagraphFacts) -> EarlierParagraph:
+    """Build an imported § with every personnummer masked."""
     paragraph = EarlierParagraph(
         number=facts.number,
         heading=mask_nested(facts.heading),
@@ -174,6 +178,7 @@ def _create_paragraph(facts: EarlierParagraphFacts) -> EarlierParagraph:
 
 
 def _set_decision(paragraph: EarlierParagraph, lines: Sequence[str], *, confirmed: bool) -> None:
+    """Store the masked lines as the decision if confirmed, else as a suggestion."""
     if confirmed and not lines:
         raise DomainError("earlier.no_decision", field="decision", number=paragraph.number)
     clauses, paragraph.plain = split_decision(lines if confirmed else ())

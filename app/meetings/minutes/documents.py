@@ -160,6 +160,7 @@ def add_person_details(context: Mapping[str, Any]) -> Context:
 
 
 def _join_details(person: Mapping[str, str]) -> str:
+    """Join a person's role, whom they replace, organisation and §§ into one line."""
     role = person.get("titel") or person.get("roll", "")
     if person.get("ersatter"):
         role = f"{role} för {person['ersatter']}"

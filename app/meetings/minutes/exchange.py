@@ -290,6 +290,7 @@ def _check_end_after_start(
 
 
 def _check_summonses(document: Json) -> Iterator[JsonProblem]:
+    """Report a summons whose outside-sending fields or file do not fit together."""
     for index, summons in enumerate(document["summonses"]):
         is_outside = summons.get("outside_on") is not None
         if is_outside != (summons.get("outside_method") is not None):
@@ -300,6 +301,7 @@ def _check_summonses(document: Json) -> Iterator[JsonProblem]:
 
 
 def _check_attendance(document: Json) -> Iterator[JsonProblem]:
+    """Report impossible roles, substitutions, recusals and § ranges in the attendance."""
     for index, attendee in enumerate(document["attendance"]):
         path = f"$.attendance[{index}]"
         if attendee["chairs"] and attendee["attests"]:
@@ -331,6 +333,7 @@ def _check_recusal(path: str, attendee: Json, change: Json) -> Iterator[JsonProb
 
 
 def _check_outcomes(document: Json) -> Iterator[JsonProblem]:
+    """Report a § that has a tabled-until day without being tabled."""
     for index, paragraph in enumerate(document["paragraphs"]):
         if paragraph["tabled_until"] is not None and paragraph["outcome"] != Outcome.TABLED:
             path = f"$.paragraphs[{index}].tabled_until"
@@ -391,6 +394,7 @@ def _check_ballots(document: Json) -> Iterator[JsonProblem]:
 
 
 def _check_versions(document: Json) -> Iterator[JsonProblem]:
+    """Report duplicate, wrongly voided or wrongly attested versions of the minutes."""
     numbers = [(version["paragraph"], version["number"]) for version in document["versions"]]
     yield from check_duplicates("$.versions[{}].number", numbers, "versionen")
     for index, version in enumerate(document["versions"]):
@@ -443,6 +447,7 @@ def _check_state(document: Json) -> Iterator[JsonProblem]:
 def _check_current_version(
     document: Json, version: Json, state: MeetingState
 ) -> Iterator[JsonProblem]:
+    """Report signatures that contradict the meeting's state, and §§ without a number."""
     unsigned = len(version["signers"]) - len(version["attestations"])
     if (unsigned == 0) == (state is MeetingState.FROZEN):
         expected = "någon" if state is MeetingState.FROZEN else "ingen"
@@ -481,7 +486,7 @@ def export_meeting(session: Session, day: date, *, body_id: int | None = None) -
 
 
 def import_meeting(session: Session, *, actor: Actor | None, content: bytes | BinaryIO) -> Meeting:
-    """Create the meeting in a file, along with any people and cases that are missing here.
+    """Import a meeting with missing people and cases, and advance the § number series.
 
     Never commits: the caller's transaction keeps all of it or nothing.
 
@@ -512,7 +517,7 @@ def import_meeting(session: Session, *, actor: Actor | None, content: bytes | Bi
 
 
 def _check_conflicts(session: Session, document: Json) -> Iterator[JsonProblem]:
-    """Report conflicts with this register: case numbers, the day and § numbers (rule NUM)."""
+    """Report clashes here: case numbers, meeting hours, calendar UID and § numbers (NUM)."""
     for index, case in enumerate(document["cases"]):
         existing_case = register_queries.find_case(session, case["number"])
         if existing_case is not None and existing_case.heading != case["heading"]:

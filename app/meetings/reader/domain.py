@@ -83,5 +83,5 @@ def may_keep_offline(last_day: date, today: date) -> bool:
 
 
 def may_be_cleared(held_on: date, today: date) -> bool:
-    """Return whether a browser may evict the papers before the meeting; Safari does in 7 days."""
+    """Return whether the meeting is 7 days away or more, when Safari may evict the papers."""
     return held_on - today >= _BROWSER_EVICTION_TIME

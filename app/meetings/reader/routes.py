@@ -109,7 +109,11 @@ def _get_annex_for_user(meeting: Meeting, number: int) -> agenda_queries.AnnexRo
 @pages.get(_PAPERS)
 @requires(READ_AGENDA)
 def papers(day: date) -> ViewResponse:
-    """Show everything about one meeting on one page, with what is new and one's own notes."""
+    """Show a meeting's papers with changes and own notes, and record the user's reading.
+
+    The first visit marks the papers as read. It also counts as opening the summons, and so does a
+    visit after they have changed.
+    """
     meeting, actor, session = _get_readable_meeting(day), require_actor(), db.session()
     meeting_papers = _load_papers_for_user(session, meeting)
     items = meeting_papers.items
@@ -202,6 +206,7 @@ def _build_annex_rows(
 def _get_annex_page_sizes(
     annex: agenda_queries.AnnexRow, copies: Mapping[str, str]
 ) -> page_images.PageSizes:
+    """Return the page sizes of an annex's PDF or PDF copy; empty if none is readable."""
     pdf_sha256 = annex.sha256 if annex.media_type == PDF else copies.get(annex.sha256)
     try:
         return _load_page_sizes(pdf_sha256) if pdf_sha256 else ()
@@ -368,6 +373,7 @@ def paper_page(day: date, number: int, page: int) -> ViewResponse:
 
 
 def _detect_encoding(content: bytes) -> str:
+    """Return "utf-16" if there is such a BOM, "utf-8" if valid, else "windows-1252"."""
     if content[:2] in {b"\xff\xfe", b"\xfe\xff"}:
         return "utf-16"
     try:

@@ -86,6 +86,10 @@ def _create_note(
     text: str,
     sent_heading: str | None,
 ) -> int:
+    """Create a note and return its version; 0 if it is empty or its item is unknown.
+
+    A note on an unknown item is still stored, once, under a placeholder heading.
+    """
     current_heading = queries.find_item_heading(
         session, meeting_id=owner_filter["meeting_id"], item_id=item_id
     )

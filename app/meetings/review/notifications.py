@@ -79,6 +79,7 @@ def queue_unlocked(session: Session, version: MinutesVersion, to: tuple[str, str
 def queue_sent_back(
     session: Session, version: MinutesVersion, to: tuple[str, str], *, signer: str, reason: str
 ) -> None:
+    """E-mail someone in the office that a signer has sent the minutes back, and why."""
     email = render_email(
         "meetings/review/email/sent_back.txt",
         meeting=_describe_meeting(version.meeting),
@@ -105,6 +106,7 @@ def queue_draft(session: Session, actor: Actor, meeting: Meeting, chair: PersonR
 def queue_draft_commented(
     session: Session, chair: Actor, meeting: Meeting, sender: PersonRow
 ) -> None:
+    """E-mail the draft's sender that the chair has commented on it."""
     email = render_email(
         "meetings/review/email/draft_commented.txt",
         meeting=_describe_meeting(meeting),
@@ -117,6 +119,7 @@ def queue_draft_commented(
 def queue_draft_read(
     session: Session, chair: Actor, meeting: Meeting, sender: PersonRow, comments: int
 ) -> None:
+    """E-mail the draft's sender that the chair has read it, with the comment count."""
     email = render_email(
         "meetings/review/email/draft_read.txt",
         meeting=_describe_meeting(meeting),
@@ -130,6 +133,7 @@ def queue_draft_read(
 def _queue(
     session: Session, email: Email, about: MinutesVersion | Meeting, name: str, address: str
 ) -> None:
+    """Queue an e-mail about a version or meeting; does nothing without an address."""
     if address:
         queue_rendered(
             session,
@@ -162,6 +166,7 @@ def _build_editor_url(meeting: Meeting) -> str:
 def _issue_signing_link(
     session: Session, actor: Actor | None, version: MinutesVersion, person_id: int
 ) -> str:
+    """Issue a signer's personal entry link to the page where the version is signed."""
     target = f"/sammantraden/{version.meeting.day.slug}/justering"
     if version.paragraph_id is not None:
         target += f"/paragraf/{version.data['paragrafer'][0]['tal']}"

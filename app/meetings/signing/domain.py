@@ -232,6 +232,7 @@ def parse_signing_options(table: Mapping[str, Any]) -> SigningOptions:
 
 
 def _parse_service_settings(settings_class: Callable[..., S], table: object) -> S | None:
+    """Build a service's settings from a table of strings; None if missing or malformed."""
     if not isinstance(table, dict) or not all(isinstance(value, str) for value in table.values()):
         return None
     try:

@@ -67,7 +67,7 @@ def find_last_attested_before(
 
 
 def list_provisions(session: Session, meeting: Meeting, *file_ids: int) -> list[str]:
-    """Return the provisions on secrecy of a meeting's items, cases and registered minutes."""
+    """Return the secrecy provisions of a meeting's items and cases, and of given files."""
     case_ids = select(Paragraph.case_id).where(Paragraph.meeting_id == meeting.id)
     record_ids = select(RecordFile.record_id).where(RecordFile.file_version_id.in_(file_ids))
     registered_in = select(Record.case_id).where(Record.id.in_(record_ids))

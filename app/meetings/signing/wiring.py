@@ -17,7 +17,7 @@ from app.meetings.signing.services import methods, offers, outside, returned
 
 
 def init_app(app: Flask) -> None:
-    """Refuse to start if the file of signing services is faulty."""
+    """Register the signing package; refuse to start if its settings file is faulty."""
     app_settings = app.extensions["settings"]
     if isinstance(app_settings, Settings):
         methods.load_signing_config(app_settings)

@@ -17,7 +17,8 @@ ATTESTATION = (
     "Med våra underskrifter intygar vi att denna årsredovisning ger en rättvisande bild av hur "
     "förbundets verksamhet har gått, av årets resultat och av den ekonomiska ställningen."
 )
-EDITION = 2  # the first printed the goals thrice, and a table for each question of the surveys
+# The layout's edition. Edition 1 printed the goals three times and a table per survey question.
+EDITION = 2
 _TERM_ENDED_TEXT = "Skriver inte under: uppdraget har upphört"
 
 
@@ -50,6 +51,7 @@ def build_paper(
 
 
 def _format_state(state: str, document: YearDocument) -> str:
+    """Join the state text with a note on which adopted version the document replaces."""
     replaces_text = (
         document.replaces and f"Ersätter den version som fastställdes i {document.replaces}"
     )

@@ -47,13 +47,14 @@ class YearDocument(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     kind: Mapped[PaperKind]
-    year: Mapped[int]  # that it is about
+    year: Mapped[int]  # The year that it is about.
     state: Mapped[DocumentState] = mapped_column(default=DocumentState.DRAFTING)
     # the last day of a delårsrapport's books; newer books do not change it
     until: Mapped[date | None]
     in_thousands: Mapped[bool] = mapped_column(default=False)  # its tables are in tkr
     annexes: Mapped[list[str]] = mapped_column(JSON)  # the keys of those chosen, in order
-    explanations: Mapped[dict[str, str]] = mapped_column(JSON)  # by what a failed check said
+    # By the key of the failed check.
+    explanations: Mapped[dict[str, str]] = mapped_column(JSON)
     # By initiative id: the checksum of the owner's words that the office read, and its edits.
     initiative_reviews: Mapped[dict[str, Any]] = mapped_column(default=dict)
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), unique=True)
@@ -73,7 +74,7 @@ class YearDocument(Base):
     audit_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     audited_on: Mapped[date | None]
     published_on: Mapped[date | None]
-    # When a corrected one was begun; only the register has it then.
+    # The day a correction was started; from then on, this version is only in the register.
     replaced_on: Mapped[date | None]
     replaces: Mapped[str] = mapped_column(default="")  # "§ 7 den 24 mars 2025" of the one before
 
@@ -126,7 +127,7 @@ class YearSection(Base):
     text = RichTextAttribute(Notation.MARKED)
     text_words: Mapped[str] = mapped_column("text", default="")
     text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
-    from_year: Mapped[int | None]  # whose text it still is
+    from_year: Mapped[int | None]  # The year the text was copied from, until it is reviewed.
     version_id: Mapped[int] = mapped_column()
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
@@ -184,7 +185,8 @@ class YearSignature(Base):
     function: Mapped[str]  # in the board, as printed
     member: Mapped[str]
     way: Mapped[SignatureAnswer]
-    how: Mapped[str]  # the login's assurance; who saw the paper; why she does not sign
+    # By ``way``: the login's assurance, who registered the paper, or the excuse.
+    how: Mapped[str]
     sha256: Mapped[str]
     signed_on: Mapped[date]
     noted_at: Mapped[datetime]
@@ -201,7 +203,8 @@ class YearSending(Base):
     member_id: Mapped[int | None] = mapped_column(ForeignKey("member_organisation.id"))
     name: Mapped[str]
     address: Mapped[str]
-    audit_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # that went along
+    # The newest audit report that was attached.
+    audit_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     sent_on: Mapped[date]
     message_id: Mapped[int] = mapped_column(ForeignKey("outbox_message.id"))
 

@@ -25,7 +25,7 @@ _DAYS_TO_ANSWER = timedelta(days=90)  # a fullmäktige meets seldom, and not in 
 def build_signature_request(
     session: Session, document: YearDocument, signers: Iterable[Signatory]
 ) -> ReminderEmail:
-    """Build the request to sign, and issue a personal link for each signer without an account."""
+    """Build the e-mail asking for signatures, issuing links to those without accounts."""
     people = [accounts.get_person(session, signer.person_id) for signer in signers]
     target = f"{document.path}/skriv-under"
     return ReminderEmail(
@@ -56,7 +56,7 @@ def build_paper_signature_notice(
 def build_new_version_notice(
     session: Session, document: YearDocument, body_id: int, held_on: date
 ) -> ReminderEmail:
-    """Build the e-mail to a board that was summoned with an earlier version of the document."""
+    """Build the e-mail telling a summoned board that the document has a new version."""
     seats = list_seats_on(session, body_id=body_id, day=held_on)
     return ReminderEmail(
         [(seat.name, accounts.get_person(session, seat.person_id).email) for seat in seats],
@@ -77,7 +77,10 @@ def render_cover_note(
     message: str,
     seal_note: str,
 ) -> Email:
-    """Render the e-mail that carries the document. ``member_id`` is None for an auditor."""
+    """Render the e-mail that carries the document; may issue a link for an auditor.
+
+    ``member_id`` is None for an auditor.
+    """
     is_annual = document.kind is PaperKind.ANNUAL
     answered = {discharge.member_id for discharge in document.discharges}
     discharge_request = auditor_link = ""
@@ -118,7 +121,7 @@ def _render_discharge_request(session: Session, document: YearDocument) -> str:
 
 
 def build_correction_notice(document: YearDocument, explanation: str) -> ReminderEmail:
-    """Build the e-mail to earlier recipients of a document that is now being corrected."""
+    """Build the e-mail telling earlier recipients that the document is being corrected."""
     email = render_email(
         "reporting/annual_report/email/correction.txt",
         document=document,

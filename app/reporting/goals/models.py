@@ -154,7 +154,7 @@ class GoodExample(Base):
     changed_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     asks_chair: Mapped[bool] = mapped_column(default=False)
     read_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    remark: Mapped[str] = mapped_column(default="")  # of the one who read it
+    remark: Mapped[str] = mapped_column(default="")  # The reviewer's comment.
     version_id: Mapped[int] = mapped_column()
 
     read_by: Mapped[Person | None] = relationship(foreign_keys=[read_by_id])

@@ -20,6 +20,7 @@ def _build_path(example: GoodExample) -> str:
 def queue_review_request(
     session: Session, actor: Actor, example: GoodExample, readers: Sequence[organisation.SeatRow]
 ) -> None:
+    """Issue each reader a link, and queue the e-mail asking for a review."""
     email = render_email(
         "reporting/goals/email/review_request.txt", sender=actor.name, year=example.year
     )

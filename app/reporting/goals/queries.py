@@ -103,6 +103,7 @@ class Sources:
     def __init__(self, session: Session, plan: GoalYear, as_of: date | None = None) -> None:
         self.session, self.plan, self.year, self.as_of = session, plan, plan.year, as_of
         self.least = organisation.get_charter(session).smallest_group
+        # True while the figures cover only a part of the year.
         self.runs = self.year >= clock.today().year or as_of is not None
 
     @cached_property
@@ -155,6 +156,7 @@ class Sources:
         ]
 
     def _find_gender_counts(self, measure: models.GenderMeasure) -> gender.Pair | None:
+        """Return a measure's counts: entered by hand, or from a survey or the reports."""
         if measure.women is not None:
             return db.from_row(gender.Pair, measure)
         if figure := self.key_figures.get(measure.source):
@@ -200,6 +202,7 @@ class Sources:
         return {key: to_reading(key_figure) for key, key_figure in self.key_figures.items()}
 
     def _read_books(self) -> dict[str, Reading]:
+        """Return readings from the books: cost shares, equity and budget compliance."""
         sources = ledger_queries.Sources.read(self.session, self.year)
         booked = sources.find_books(self.year, self.as_of)
         if booked is None:
@@ -242,6 +245,7 @@ class Sources:
         }
 
     def _read_own_follow_up(self) -> dict[str, Reading]:
+        """Return the readings for the gender index, examples and helårsekvivalenter."""
         example_count, has_unjudged = (
             len(self.examples),
             any(measure.even is None for measure in self.measures),

@@ -134,6 +134,7 @@ def list_initiative_offers(session: Session, year: int) -> list[Offer]:
 def _build_initiative_chapters(
     session: Session, schedule: reports.Schedule, all_grants: Sequence[PublicGrant], year: int
 ) -> list[Chapter]:
+    """Build an initiative's public chapter: purpose, unmasked grants and results."""
     initiative = schedule.initiative
     ids = initiatives.list_application_ids(initiative)
     grants = [grant for grant in all_grants if grant.application_id in ids]
@@ -166,6 +167,7 @@ def _build_initiative_chapters(
 def _build_reported_parts(
     initiative_id: int, reported: reports.InitiativeResults
 ) -> Iterator[str | Table]:
+    """Yield the public sentences and tables on participants and goal verdicts."""
     period = f"{format_day(reported.since)} till och med {format_day(reported.until)}"
     yield f"Insatsägaren har rapporterat från {period}. {reported.results.summary()}".strip()
     if reported.attended:

@@ -39,6 +39,7 @@ class PasteForm(Form):
         ],
     )
     read = HiddenField()
+    # The fingerprint of the stored figures when the preview was shown.
     seen = HiddenField()
 
 
@@ -118,7 +119,7 @@ class PublicForm(InlineConflictForm):
     changes = VersionField()  # how many times the choice had been changed when the page was opened
 
     def may_publish(self, chosen: Collection[str], changes: int) -> bool:
-        """Refuse, once, to add to the public page from a page that is older than the choice."""
+        """Return False with an error if a stale page adds offers; a resubmit then passes."""
         is_stale = bool(self.changes.raw_data) and self.changes.data != changes
         self.changes.data = changes
         if is_stale and set(self.keys.data or ()) - set(chosen):

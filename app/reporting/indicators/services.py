@@ -31,7 +31,7 @@ public_offers: Hook[[Session, int], Sequence[Offer]] = Hook()
 
 
 def map_offers(session: Session, year: int) -> dict[str, Offer]:
-    """Return all that could be public of a year, by key, without secret names (rule O3)."""
+    """Return a year's publishable offers by key, with secret names masked (rule O3)."""
 
     def mask(read: Callable[[], Sequence[Chapter]]) -> Callable[[], Sequence[Chapter]]:
         return lambda: secrecy.mask_chapters(read(), initiatives.list_secret_names(session))

@@ -19,7 +19,7 @@ def _format_checkboxes(answers: Iterable[str], voice: Translator) -> list[str]:
     # From right to left, boxes on one line would change places with the Swedish words.
     line = "     ".join(box.replace(" ", "\u00a0") for box in boxes)
     is_stacked = voice.language.direction == "rtl" or len(line) > _MAX_LINE_LENGTH
-    # One paragraph, which no page break parts. The template has a space without width after the
+    # One paragraph, so that no page break splits it. The template has a zero-width space after the
     # field: a field alone would become a paragraph for each line.
     return ["\n".join(boxes) if is_stacked else line]
 

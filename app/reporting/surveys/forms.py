@@ -74,7 +74,7 @@ class GroupForm(InlineConflictForm):
 
 
 class KeyFigureForm(EditForm):
-    """How a question is counted, which those who answer never see."""
+    """A question's key figure settings, which respondents never see."""
 
     positive = WholeNumberField(
         "Hur många av de bästa svaren räknas till nyckeltalet?",
@@ -225,7 +225,7 @@ class BundleForm(InlineConflictForm):
     ticket = HiddenField(default=secrets.token_hex)
     genders: tuple[Gender, ...]
     questions: Sequence[AskedQuestion]
-    unread: Sequence[str] = ()  # of what was pasted
+    unread: Sequence[str] = ()  # Pasted content that was not used.
 
     @classmethod
     def for_group(

@@ -106,7 +106,7 @@ class SurveyInvitation(Base):
     # Its counts with the bundles, kept at the first change after the closing (rule SMALL).
     counts_at_closing: Mapped[dict[str, Any] | None] = mapped_column(deferred=True)
     counts: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)
-    # Marks of the random numbers of the latest forms, by which one that is sent twice is known.
+    # Hashes of the latest forms' tickets, to detect a form that is submitted twice.
     marks: Mapped[str] = mapped_column(default="", deferred=True)
 
     survey: Mapped[Survey] = relationship(back_populates="invitations")

@@ -161,7 +161,7 @@ def list_links_to_hand_out(session: Session, person_id: int) -> Sequence[SurveyI
 
 
 def list_initiatives_with_participants(session: Session, year: int) -> Sequence[Initiative]:
-    """Return the initiatives that have participants in a year."""
+    """Return the individinriktade initiatives that run during a year, by name."""
     return session.scalars(
         select(Initiative)
         .where(Initiative.direction == InitiativeDirection.INDIVIDUAL)

@@ -29,7 +29,7 @@ class ExportValue(Base):
     tool: Mapped[str] = mapped_column(ForeignKey("export_tool.name"))
     year: Mapped[int]
     key: Mapped[str]
-    # In the place of what Klubba has, or has not; money in öre.
+    # The office's override of Klubba's value; money in öre.
     own: Mapped[str | None]
     # The value as it read when it was ticked. The tick holds for as long as it reads the same,
     # so nothing that changes the books or a report has to know of it.

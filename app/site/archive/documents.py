@@ -47,6 +47,7 @@ def _build_optional_list(name: str, children: Iterable[Any]) -> list[Any]:
 
 
 def _build_erms_control(package: domain.PackageFacts) -> Any:
+    """Build the ERMS header: the package's name, its owner and its creation."""
     agency = _E.maintenanceAgency(
         _E.otherAgencyCode(package.organisation_number, type="organisationsnummer"),
         _E.agencyName(package.association),
@@ -257,6 +258,7 @@ def _build_link_attributes(entry: MetsFile) -> dict[str, str]:
 
 
 def _build_fixity_attributes(entry: MetsFile) -> dict[str, str]:
+    """Build the METS attributes for a file's size, creation time and SHA-256."""
     return {
         "SIZE": str(entry.size),
         "CREATED": entry.created,

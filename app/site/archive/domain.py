@@ -51,7 +51,8 @@ class ActFacts:
 
     text: str
     kind: str
-    days: tuple[tuple[str, date], ...]  # a word of ERMS, "main_signature", and the day
+    # Pairs of an ERMS date type ("main_signature") and a date
+    days: tuple[tuple[str, date], ...]
     agents: tuple[AgentFacts, ...] = ()
 
 
@@ -72,13 +73,13 @@ class RecordFacts:
     title: str
     created: datetime
     decided_on: date
-    identifier: str = ""  # given with the files, when the package is gathered
+    identifier: str = ""  # Set, like ``files``, when the package is built
     files: tuple[FileFacts, ...] = ()
     agents: tuple[AgentFacts, ...] = ()
     acts: tuple[ActFacts, ...] = ()
     notes: tuple[str, ...] = ()
     corrects: str = ""
-    e_signed: bool = False  # by somebody, otherwise than on paper
+    e_signed: bool = False  # At least one signature was not made on paper
     sha256: str = ""  # of the very bytes that were signed
 
 

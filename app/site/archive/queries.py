@@ -60,7 +60,7 @@ def list_confidential_cases(session: Session, meeting_id: int) -> Sequence[Case]
 
 
 def list_archivable_years(session: Session) -> list[int]:
-    """Return the years that have attested minutes, the newest first."""
+    """List the years that have attested or imported minutes, newest first."""
     year = extract("year", Meeting.held_on)
     attested_years = session.scalars(
         select(year).where(Meeting.state.in_(sorted(ATTESTED))).distinct()
@@ -72,7 +72,7 @@ def list_archivable_years(session: Session) -> list[int]:
 
 
 def list_export_log_entries(session: Session) -> Sequence[AuditEntry]:
-    """List the audit log entries of exported packages, newest first."""
+    """List the 50 newest audit log entries of exported packages, newest first."""
     return session.scalars(
         select(AuditEntry)
         .where(AuditEntry.action == "archive.exported")

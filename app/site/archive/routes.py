@@ -39,7 +39,7 @@ def index() -> ViewResponse:
 
 
 def list_verification_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
-    """List one overdue task if the last verification of the audit chain found faults."""
+    """Give the office an overdue task if the last audit chain check found faults."""
     if not actor.may(domain.MEND):
         return []
     last_check = audit_chain.get_last_check(session)

@@ -12,7 +12,7 @@ from app.kernel.core.days import date_slug
 from app.kernel.core.hooks import Task
 from app.kernel.core.money import NBSP
 
-_WHOLE, _BEGINNING = 8, 5  # tasks of one kind: shown whole up to so many, else only the first
+_WHOLE, _BEGINNING = 8, 5  # Up to 8 similar tasks are all shown; of more, only 5
 _NUMBER_PATTERN = re.compile(r"\d+")
 _MEETING_URL_PATTERN = re.compile(r"/sammantraden/(\d{4}-\d\d-\d\d[^/?#]*)")
 
@@ -22,6 +22,7 @@ class Activity:
     """An action by another user; ``meeting_on`` is set if it concerned a meeting."""
 
     at: datetime
+    # The name of the person who acted.
     who: str
     sentence: str
     meeting_on: date | None
@@ -29,12 +30,12 @@ class Activity:
 
 
 def deduplicate_activities(rows: Iterable[Activity], *, limit: int) -> list[Activity]:
-    """Keep the newest of each repeated activity, at most ``limit`` rows."""
+    """Keep the first of each repeated activity, at most ``limit``; pass newest first."""
     unique: dict[tuple[str, str, str], Activity] = {}
     for row in rows:
         meeting = date_slug(row.meeting_on) if row.meeting_on else row.about
         unique.setdefault((row.who, row.sentence, meeting), row)
-    # One act may be logged on a part and on the whole, which alone has a name.
+    # An action may be logged on both a part and its parent; keep the parent's, which is named.
     named = {(row.who, row.sentence) for row in unique.values() if row.about}
     return [row for row in unique.values() if row.about or (row.who, row.sentence) not in named][
         :limit
@@ -105,14 +106,14 @@ def classify_task(task: Task, today: date, next_meeting_on: date | None) -> Task
         task.due == next_meeting_on or parse_meeting_slug(task) == date_slug(next_meeting_on)
     ):
         return TaskGroup.MEETING
-    if task.due is None:  # only what has no last day can wait for when it suits
+    if task.due is None:  # Only a task without a deadline can wait indefinitely
         return TaskGroup.ANY_TIME
     next_sunday = today + timedelta(days=13 - today.weekday())
     return TaskGroup.SOON if task.due <= next_sunday else TaskGroup.LATER
 
 
 def compute_sort_date(task: Task, today: date, next_meeting_on: date | None) -> date:
-    """Return the due date for sorting "Längre fram"; other groups keep own tasks first."""
+    """Return the due date of a "Längre fram" task, else ``date.min`` to keep the order."""
     return (
         task.due
         if task.due and classify_task(task, today, next_meeting_on) is TaskGroup.LATER
@@ -121,7 +122,7 @@ def compute_sort_date(task: Task, today: date, next_meeting_on: date | None) -> 
 
 
 def is_waiting_for_others(task: Task, today: date) -> bool:
-    """Say whether the task is someone else's and not yet overdue (then it needs a reminder)."""
+    """Say whether the task is someone else's and not yet overdue."""
     return task.others and not task.is_overdue(today)
 
 

@@ -44,9 +44,9 @@ from app.reporting.annual_report.models import YearDocument, YearSection
 from app.site.dashboard.domain import Activity
 
 _MAX_UPCOMING_MEETINGS = 3
-_MAX_LOG_ROWS = 200  # rows, before the same thing done over and over becomes one
+_MAX_LOG_ROWS = 200  # Rows fetched before duplicates are removed
 
-# What those in a body want to know of its meetings; drafts and logins are nobody else's business.
+# Members see only these events of their body's meetings, never drafts or logins.
 _MEMBER_VISIBLE_ACTIONS = [
     f"meeting.{event}"
     for event in (
@@ -63,7 +63,7 @@ _HIDDEN_ACTIONS = (
     "accounts.change_password",
     "documents.stored",
     "report.saved",
-    *WRITERS_PRIVATE_ACTIONS,  # a draft is its writers' own
+    *WRITERS_PRIVATE_ACTIONS,  # A draft is private to its writers
 )
 
 
@@ -72,14 +72,14 @@ def is_office_or_auditor(actor: Actor) -> bool:
 
 
 def list_own_body_ids(actor: Actor) -> list[int]:
-    """Return the bodies whose meetings the person goes to."""
+    """List the ids of the bodies in which the actor has a board role."""
     return sorted(
         {body_id for role, body_id in actor.seats if body_id is not None and role in BOARD_ROLES}
     )
 
 
 def list_upcoming_meetings(session: Session, actor: Actor, today: date) -> Sequence[Meeting]:
-    """Return the next meetings that concern the person, today's included until it is over."""
+    """List the actor's next three unfinished meetings; any body's for office or auditor."""
     statement = _select_coming_meetings(
         is_office_or_auditor(actor),
         actor.coming_seats,
@@ -225,6 +225,7 @@ def _build_annual_name_subqueries() -> list[Any]:
 
 
 def _select_activities(*extra_name_columns: Any) -> Select[*tuple[Any, ...]]:
+    """Select audit log entries as ``Activity`` rows, naming the subject of each."""
     is_submitted = Application.submitted_at.is_not(None)
     return select(
         AuditEntry.at,
@@ -280,7 +281,7 @@ def _select_recent_activities(
         _select_activities()
         .where(
             AuditEntry.at > since,
-            AuditEntry.user_id != user_id,  # what follows by itself stands in the log alone
+            AuditEntry.user_id != user_id,  # Also leaves out automatic actions
             is_visible,
         )
         # By time, which has an index: by number, the whole log would be gone through.
@@ -290,7 +291,7 @@ def _select_recent_activities(
 
 
 def list_year_activities(session: Session, year: int) -> list[Activity]:
-    """List all logged actions of a year, oldest first (rule O4)."""
+    """List a year's logged actions except logins and drafts, oldest first (rule O4)."""
     is_visible = AuditEntry.action.not_in(_HIDDEN_ACTIONS)
     statement = _select_activities(*_build_annual_name_subqueries()).where(
         *audit_log.in_year(year), is_visible

@@ -40,7 +40,7 @@ if TYPE_CHECKING:
 pages = Blueprint("overview", __name__)
 
 _MAX_RECENT_ACTIVITIES = 5
-_MAX_FEATURED_TASKS = 3  # things that come before all else, each on a card of its own
+_MAX_FEATURED_TASKS = 3  # Top-priority tasks, each shown on its own card
 _PAGE_SIZE = 50
 _WEEK = timedelta(days=7)
 
@@ -176,14 +176,15 @@ class MeetingCard(NamedTuple):
 
     meeting: Meeting
     today: bool
-    answer: tuple[str, str]  # its mark and its word, or nothing when nobody has asked
-    read: reader.ReadingStatus | None  # nothing before there is anything to read
-    leads: bool  # it goes on or is about to, and this person leads it
+    answer: tuple[str, str]  # The reply's status mark and label; empty if not asked
+    read: reader.ReadingStatus | None  # None until there are papers to read
+    leads: bool  # The meeting is on or about to start, and this person leads it
 
 
 def _build_meeting_cards(
     session: Session, actor: Actor, meetings: Sequence[Meeting], day: date
 ) -> list[MeetingCard]:
+    """Build a card per meeting with the actor's reply, reading status and right to lead."""
     answers_by_meeting_id = {
         row.meeting_id: replying.describe_answer(row.answer)
         for row in list_upcoming_replies(session, day)
@@ -306,6 +307,7 @@ def _can_check_installation() -> bool:
 
 
 def _list_actor_tasks() -> list[Task]:
+    """Collect the current user's tasks from every visible feature, sorted."""
     session, actor, today = db.session(), require_actor(), clock.today()
     subscribers = filter_shown(tasks, organisation.get_hidden_features(session))
     task_lists = [list_tasks(session, actor, today) for list_tasks in subscribers]

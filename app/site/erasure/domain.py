@@ -45,11 +45,15 @@ class Ground:
 
     @property
     def words(self) -> str:
+        """The ground as a Swedish phrase, followed by its reference."""
         return f"{_GROUND_PHRASES[self.kind]}: {self.reference}"
 
 
 def require_valid_ground(ground: Ground) -> None:
-    """Require a reference without a personal number, since it is sealed permanently."""
+    """Require a selectable ground and a reference without a personal number.
+
+    The reference is sealed permanently.
+    """
     if ground.kind not in GROUND_LABELS or not ground.reference.strip():
         raise DomainError("erasure.reference_missing", field="reference")
     if personal_number_spans(ground.reference):
@@ -79,7 +83,7 @@ def is_within_bookkeeping_term(created_on: date, today: date) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class FileIdentity:
-    """What a file is known by in other documents. ``titles`` includes earlier ones."""
+    """How other documents refer to a file. ``titles`` includes earlier ones."""
 
     sha256: str
     filename: str
@@ -88,7 +92,7 @@ class FileIdentity:
 
 
 def is_quoted(sentence: str, titles: Collection[str]) -> bool:
-    """Tell whether a log sentence from before files were named by number quotes a title."""
+    """Tell whether an old-style log sentence names a file by one of the titles."""
     return any(
         f"”{title}”" in sentence or sentence.endswith(f" handlingen {title}") for title in titles
     )
@@ -153,7 +157,7 @@ def replace_checksum(data: Any, old: str, new: str) -> Any:
 
 
 def redact_report(data: Mapping[str, Any], blank: str) -> dict[str, Any]:
-    """Return a report's data without the owner's running text, words about goals and correction."""
+    """Return a report's data with its free text, goal comments and correction blanked."""
     goals = [
         goal | {key: blank for key in ("resultat", "kommentar") if goal.get(key)}
         for goal in data.get("mal", ())

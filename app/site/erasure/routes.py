@@ -65,6 +65,7 @@ def wording(case_id: int) -> ViewResponse:
 
 
 def _handle_erasure_form(plan: queries.Plan) -> ViewResponse:
+    """Show the erasure's preview and form, or confirm and erase on a valid POST."""
     session, actor, form = db.session(), require_actor(), ErasureForm()
     if form.validate_on_submit() and form.run_service(
         services.confirm_and_erase,

@@ -49,6 +49,8 @@ _NOTHING_SAVED_MESSAGE = (
 
 
 def _add_command(kind: Kind) -> None:
+    """Register the ``klubba import`` subcommand for one kind of import."""
+
     @commands.command(
         kind.name, help=f"Read the {kind.name} in each FILE or folder. - is standard input."
     )
@@ -112,6 +114,7 @@ def _load_context() -> Context:
 
 
 def _read_files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes]]:
+    """Yield the name and bytes of each file, walking folders; "-" is standard input."""
     for path in paths:
         if str(path) == "-":
             yield documents.PASTED, sys.stdin.buffer.read(MAX_UPLOAD_SIZE + 1)
@@ -159,7 +162,7 @@ def _build_json(kind: Kind, reading: Reading) -> dict[str, Any]:
 
 
 def _print_reading(kind: Kind, reading: Reading, *, whole: bool) -> bool:
-    """Print warnings and faults, and the rows too if asked. Return False if there is a fault."""
+    """Print warnings, faults and, if ``whole``, rows; return whether it can be saved."""
     if reading.refusal:
         click.echo(reading.refusal, err=True)
         return False
@@ -225,6 +228,7 @@ def _format_row_location(kind: Kind, reading: Reading, row: ImportRow) -> str:
 
 
 def _save_readings(kind: Kind, readings: Sequence[Reading], context: Context) -> None:
+    """Save all readings in one transaction and print the outcome or the refused rows."""
     if not context.association:
         raise click.ClickException("Förbundet är inte skapat ännu. Gör det först, i webbläsaren.")
     readings_by_part_id: dict[int, Reading] = {}

@@ -41,15 +41,17 @@ class MovePart(Base):
     move_id: Mapped[int] = mapped_column(ForeignKey("move.id"), index=True)
     name: Mapped[str]
     kind: Mapped[str]  # empty when nothing could be read
-    refusal: Mapped[str] = mapped_column(default="")  # why not
+    refusal: Mapped[str] = mapped_column(default="")  # Why nothing could be read
     rows: Mapped[list[Any]] = mapped_column(default=list, deferred=True)
     content: Mapped[bytes] = mapped_column(LargeBinary, default=b"", deferred=True)
     # A list's masked cells, to be read again; and its answers, choices, unread parts and remarks.
     source: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)
     mapping: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)
+    # The number of new rows that were saved.
     saved: Mapped[int] = mapped_column(default=0)
     known: Mapped[int] = mapped_column(default=0)  # rows that were there already
-    made: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)  # its share
+    # This file's part of ``Move.made``
+    made: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)
 
 
 prevent_id_reuse(Move)

@@ -43,7 +43,10 @@ def load_import_context(session: Session) -> Context:
 
 
 def get_import(session: Session, move_id: int, *, locked: bool = False) -> Move:
-    """Get an import or raise NotFound; ``locked`` waits for other imports' changes."""
+    """Get an import or raise NotFound; ``locked`` first locks the association's row.
+
+    The lock makes changes to different imports wait for each other.
+    """
     if locked:
         session.execute(select(Association.id).with_for_update(key_share=True))
     return db.or_404(session.get(Move, move_id, populate_existing=locked))

@@ -27,7 +27,7 @@ pages = Blueprint("moving_in", __name__)
 
 _START = "/forbundet/flytta-in"
 _MOVE = f"{_START}/<int:move_id>"
-_MAX_SUMMARY_FAULTS = 30  # in the summary; every one stands at its row
+_MAX_SUMMARY_FAULTS = 30  # In the summary; each error is also shown at its row
 
 
 @pages.route(_START, methods=GET_POST)
@@ -72,7 +72,7 @@ def _format_import_name(move: Move) -> str:
 
 def _upload_to_draft(form: forms.UploadForm, move_id: int | None = None) -> Move | None:
     """Parse the uploads into a draft; if none can be read, put the reasons on the form."""
-    with db.transaction() as session:  # ended before the reading, which nobody shall wait for
+    with db.transaction() as session:  # Ends before the parsing, so that it blocks nobody
         context = queries.load_import_context(session)
     kind = KINDS[form.kind.data]
     readings = [
@@ -118,7 +118,7 @@ class _DraftRow:
             yield forms.format_field_id(place, name), f"{self._format_name(row)}: {message}"
 
     def doubts(self) -> Iterator[tuple[str, str]]:
-        """Yield the id and the name of the row and of each child that is only in doubt."""
+        """Yield the id and name of the row and each child that has doubts but no errors."""
         groups = self.kind.by_name
         for n, row in enumerate(
             self.row.with_children() if drafts.will_be_saved(groups, self.row) else ()
@@ -251,6 +251,7 @@ def _build_mapping_view(part: MovePart) -> dict[str, Any]:
 
 
 def _add_faults(context: Context, entry: _DraftRow) -> _DraftRow:
+    """Add the errors from checking the row against existing data, replacing its doubts."""
     faults = entry.kind.check(context, entry.row)
     doubts = {name: text for name, text in entry.row.doubts.items() if name not in faults}
     row = replace(entry.row, faults={**entry.row.faults, **faults}, doubts=doubts)
@@ -284,6 +285,7 @@ def _count_rows_by_file(draft_rows: list[_DraftRow]) -> dict[MovePart, Counter[s
 
 
 def _describe_duplicate(session: Session, draft_row: _DraftRow) -> str:
+    """Describe the existing data that a valid, included row duplicates, else ""."""
     if any(draft_row.faults()) or not drafts.will_be_saved(draft_row.kind.by_name, draft_row.row):
         return ""
     try:
@@ -368,6 +370,7 @@ def correct(move_id: int) -> ViewResponse:
 
 
 def _save_or_store_errors(move_id: int) -> None:
+    """Save or queue the confirmed draft; if it is refused, store the errors on it."""
     try:
         with db.transaction() as session:
             confirmed = request.form.get("totals", "")

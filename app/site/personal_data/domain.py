@@ -38,7 +38,7 @@ class ExportRow:
     facts: tuple[tuple[str, Any], ...]
 
 
-ABOUT = {  # what names a row, and what it is called before the name
+ABOUT = {  # By table: the column that names a row, and its label
     "meeting": ("held_on", "Sammanträde"),
     "paragraph": ("heading", "Paragraf"),
     "agenda_item": ("heading", "Punkt på dagordningen"),

@@ -42,7 +42,7 @@ _PERSON, _USER = get_table(Person), get_table(User)
 
 def list_person_data(session: Session, person: Person, *, is_own_request: bool) -> list[ExportRow]:
     """List all data that names a person; private data only on their own request."""
-    # Another may have the same name: the office judges that, and nobody else reads it.
+    # A name may match a namesake, so only the office searches by name.
     contacts = _list_contact_facts(
         session, _list_person_emails(session, person), "" if is_own_request else person.name
     )
@@ -159,6 +159,7 @@ def _select_rows(source: PersonalDataSource) -> Select[*tuple[Any, ...]]:
 def _fetch_facts(
     session: Session, source: PersonalDataSource, statement: db.Statement | db.BoundStatement
 ) -> Iterator[Facts]:
+    """Run a source's query and yield each row's non-empty values with their labels."""
     rows = list(map(tuple, db.fetch_rows(session, statement).all()))
     if not rows:
         return
@@ -240,7 +241,7 @@ def _list_person_emails(session: Session, person: Person) -> set[str]:
 
 
 def _list_contact_facts(session: Session, emails: Collection[str], name: str) -> Iterator[Facts]:
-    """Yield where an applicant has named the person as a contact."""
+    """Yield the applications' contact entries that match the e-mails or the name."""
     for application, answers in find_contact_entries(session, emails, name=name):
         facts = [
             (label, domain.WORDS[domain.CONTACT].get(answers[name], answers[name]))

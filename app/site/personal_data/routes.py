@@ -73,7 +73,7 @@ def _load_own_data() -> list[ExportRow]:
 @pages.route("/om/<int:person_id>", methods=GET_POST)
 @requires(GIVE_OUT_DATA)
 def about(person_id: int) -> ViewResponse:
-    """Let the office export the personal data of a person who has no login."""
+    """Let the office view or download a person's data; each export is logged."""
     person = accounts.get_person(db.session(), person_id)
     form = Form()
     export_rows: list[ExportRow] = []

@@ -46,7 +46,7 @@ class Award(NamedTuple):
 
     @property
     def headline(self) -> str:
-        """Return "Växtplats får 450 000 kr av sökta 600 000 kr", or "" if there is no news."""
+        """The outcome as a headline, such as "Växtplats får 450 000 kr"; may be ""."""
         change_suffix = f" till {self.change.lower()}" if self.change else ""
         if self.outcome not in domain.GRANTED:
             return f"{self.name} får nej{change_suffix}"

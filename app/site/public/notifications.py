@@ -25,6 +25,7 @@ def queue_notice(
     unsubscribe_url: str,
     association: str,
 ) -> None:
+    """Queue an e-mail about a notice; ``address`` is its URL and ``link`` unsubscribes."""
     email = render_email(
         "site/public/email/notice.txt",
         notice=notice,

@@ -40,14 +40,14 @@ class AwardRow(NamedTuple):
     meeting_on: date
     body_name: str
     label: str  # "§ 62"
-    immediate: int | None  # its number, when it was attested at once
+    immediate: int | None  # The § number, if it was attested immediately
     name: str
     organisation: str
     outcome: domain.ApplicationOutcome
     granted_ore: int
     applied_ore: int
     summary: str | None
-    published: bool  # the minutes have been at some time, though they may be taken away
+    published: bool  # The minutes have been published, even if since withdrawn
     application_id: int
     kind: domain.ApplicationKind
     topic: str | None
@@ -72,7 +72,7 @@ class AwardRow(NamedTuple):
 
     @property
     def change(self) -> str:
-        """Return what it changes in an earlier grant, or nothing."""
+        """The label of the change to an earlier grant, or "" if it changes none."""
         if self.topic:
             return TOPIC_WORDS[Topic(self.topic)]
         return domain.KIND_WORDS[self.kind] if self.kind in domain.INHERITING else ""
@@ -102,7 +102,7 @@ def list_awards(
     until: date | None = None,
     record_ids: Collection[int] | None = None,
 ) -> list[AwardRow]:
-    """List the outcomes of applications at meetings in a date range, latest first.
+    """List non-confidential application outcomes at meetings in a range, latest first.
 
     ``record_ids`` limits the result to the decisions with those records.
 

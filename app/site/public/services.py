@@ -25,7 +25,7 @@ PATH = "/beslut/med-e-post/{key}"
 
 
 def request_subscription(session: Session, *, email: str, network: str) -> None:
-    """Send a confirmation e-mail to an address that asks to subscribe to decisions.
+    """Store a subscription request and queue a confirmation, subject to rate limits.
 
     The caller cannot tell whether the address has asked before or has reached its limit: the result
     is the same. ``network`` is the network address of the request.

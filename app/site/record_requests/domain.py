@@ -9,7 +9,8 @@ from app.kernel.core.actor import is_office, permission
 from app.kernel.core.errors import DomainError
 
 HEADING = "Begäran om allmän handling"
-REQUESTER = "Den som begär handlingen"  # the counterpart, so that a name stands in one record only
+# Used as counterpart, so that the name appears in one record only
+REQUESTER = "Den som begär handlingen"
 MAX_ATTACHED_MB = 15  # base64 makes it about 20 MB, which common mail servers still take
 
 
@@ -22,10 +23,12 @@ class Outcome(StrEnum):
 
     @property
     def gives(self) -> bool:
+        """Whether the answer releases records, wholly or in part."""
         return self in {Outcome.GIVEN, Outcome.PARTLY_GIVEN}
 
     @property
     def withholds(self) -> bool:
+        """Whether anything is not released, including records that are not held."""
         return self in {Outcome.PARTLY_GIVEN, Outcome.REFUSED, Outcome.NOT_HELD}
 
 
@@ -141,6 +144,7 @@ class Decision(NamedTuple):
 
 
 def require_valid_day(day: date, *, field: str, today: date, earliest: date = date.min) -> None:
+    """Refuse a day in the future or before ``earliest``."""
     if day > today:
         raise DomainError("record_request.in_future", field=field, day=day)
     if day < earliest:
@@ -155,7 +159,7 @@ def require_email_for_delivery(delivery: Delivery, email: str) -> None:
 def require_consistent_answer(
     answer: Answer, *, listed_ids: frozenset[int], has_uploads: bool
 ) -> None:
-    """Refuse an answer that says one thing and hands out another, or withholds without a ground."""
+    """Require files that match the outcome, a provision if withheld, and any address."""
     has_content = bool(answer.record_ids) or has_uploads
     if answer.outcome is Outcome.GIVEN and answer.record_ids != listed_ids:
         raise DomainError("record_request.not_all_given", field="record_ids")
@@ -173,6 +177,7 @@ def require_consistent_answer(
 def list_steps(
     *, outcome: Outcome | None, decision_asked_on: date | None, appealed_on: date | None
 ) -> tuple[Step, ...]:
+    """List the steps that the office still has to take for a request."""
     waiting = {
         Step.ANSWER: outcome is None,
         Step.DECIDE: decision_asked_on is not None,
@@ -182,7 +187,7 @@ def list_steps(
 
 
 def format_refusal_clause(outcome: Outcome) -> str:
-    """Return the att-sats of a delegated decision. It is notified to the board, so names nobody."""
+    """Return the refusal's att-sats; it names nobody, as it is reported to the board."""
     return {
         Outcome.PARTLY_GIVEN: "avslå begäran i de delar som inte har lämnats ut",
         Outcome.NOT_HELD: "avslå begäran, eftersom handlingen inte förvaras hos förbundet",

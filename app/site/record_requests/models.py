@@ -36,6 +36,7 @@ class RecordRequest(Base):
 
     @property
     def steps(self) -> tuple[Step, ...]:
+        """The steps that the office still has to take; empty when finished."""
         return list_steps(
             outcome=self.outcome,
             decision_asked_on=self.decision_asked_on,

@@ -41,7 +41,7 @@ def find_request_of_record(session: Session, record_id: int) -> RecordRequest | 
 
 
 def select_awaited_record_ids() -> Select[int]:
-    """Select the records of requests that wait, or were decided so lately that a court may ask."""
+    """Select the records needed by pending or recently decided requests and by appeals."""
     is_recent = RecordRequest.decided_on > clock.today() - _APPEAL_MAY_LAST
     statement = select(RequestedRecord.record_id).join(RecordRequest)
     appealed_case_ids = select(RecordRequest.case_id).where(RecordRequest.appealed_on.is_not(None))
@@ -106,6 +106,7 @@ def find_last_court(session: Session) -> str:
 
 
 def _select_records(*conditions: ColumnElement[bool]) -> Select[Record]:
+    """Select the matching records that are neither voided nor erased, newest first."""
     return (
         select(Record)
         .join(Record.case)
@@ -123,6 +124,7 @@ def _is_listed(request_id: int) -> ColumnElement[bool]:
 
 
 def list_records(session: Session, request_id: int) -> Sequence[Record]:
+    """List the records that a request is about, except voided and erased ones."""
     return session.scalars(_select_records(_is_listed(request_id))).all()
 
 
@@ -142,6 +144,7 @@ def list_erased_records(session: Session, request_id: int) -> Sequence[Record]:
 def list_unlisted_records(
     session: Session, request_id: int, ids: Collection[int]
 ) -> Sequence[Record]:
+    """List the given records that are not voided, erased or already on the request."""
     return session.scalars(_select_records(Record.id.in_(ids), ~_is_listed(request_id))).all()
 
 

@@ -184,6 +184,7 @@ def decide(record_request_id: int) -> ViewResponse:
 
 
 def _send_decision(session: Session, request_id: int, form: forms.DecisionForm) -> None:
+    """Send the form's decision, first registering a new delegated one if chosen."""
     values = form.service_kwargs | {"actor": require_actor(), "request_id": request_id}
     delegation = {name: values.pop(name) for name in ("decided_on", "decided_by_id", "ground")}
     if values["decision_key"] == forms.NEW_DELEGATION:
@@ -261,6 +262,7 @@ def _get_due_day(request: RecordRequest, step: Step) -> date | None:
 
 
 def list_deadlines(session: Session) -> dict[int, CaseDeadline]:
+    """Map each pending request's case id to the label of its next step."""
     return {
         request.case_id: CaseDeadline(domain.STEP_LABELS[request.steps[0]])
         for request in queries.list_pending_requests(session)

@@ -103,6 +103,7 @@ def _read_pdf_page(pdf: Any, index: int) -> Page:
 
 
 def _is_scan(page: Any, text: str) -> bool:
+    """Say whether a page needs OCR: graphics without text, or a large image with little."""
     if not text:  # its letters may also be drawn as outlines
         return next(page.get_objects(), None) is not None
     if len(text) > _MAX_STAMP_LENGTH:

@@ -97,7 +97,7 @@ class SearchDocument(NamedTuple):
     place: tuple[Any, ...] = ()
     draft: bool = False  # it may still be the proposal, and is not to be called a decision
     page: str = ""  # of a file: "sidan 3", "bladet Budget"
-    label: str = ""  # what the hit is called, when its group's word would say too much
+    label: str = ""  # Overrides the group's label when that would be misleading
 
 
 class Weight(IntEnum):
@@ -155,7 +155,7 @@ _PASSAGE_ENDS = tuple(
 
 
 def split_passages(text: str) -> Iterator[str]:
-    """Mask the personnummer of a page, and divide it where no date or amount is cut."""
+    """Mask a page's personnummer and split it into passages, keeping numbers whole."""
     lines = (" ".join(line.split()) for line in clean_text(text).splitlines())
     text = mask_personal_numbers(remove_unprintable("\n".join(filter(None, lines))))
     for start, end in reversed(personal_number_spans(text.replace("\n", " "))):  # over two lines

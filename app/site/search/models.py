@@ -32,7 +32,7 @@ class SearchEntry(Base):
     kind: Mapped[Kind]
     subject_id: Mapped[int]  # in the table of its kind
     day: Mapped[date | None]
-    stale_since: Mapped[datetime | None]  # it was autosaved then, and its words are older
+    stale_since: Mapped[datetime | None]  # When it was autosaved without being reindexed
 
 
 class SearchWord(Base):
@@ -57,6 +57,7 @@ class SearchFilling(Base):
 
     kind: Mapped[Kind] = mapped_column(primary_key=True)
     reached: Mapped[int]  # the last id that has been looked at
+    # True once every row of the kind has been indexed.
     whole: Mapped[bool]
 
 
@@ -69,7 +70,7 @@ class SearchFile(Base):
     # The version's id. No foreign key: an erasure takes whatever refers to a file as a use of it.
     id: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     state: Mapped[FileState] = mapped_column(index=True)
-    due_at: Mapped[datetime]  # until then a worker has it
+    due_at: Mapped[datetime]  # Leased to a worker until this time
     attempts: Mapped[int] = mapped_column(default=0)  # since the last progress
     scans_left: Mapped[list[Any]] = mapped_column(default=list)  # page numbers
     problem: Mapped[str] = mapped_column(default="")  # what was left unread, in Swedish
@@ -88,10 +89,11 @@ class SearchPassage(Base):
 
 
 class SearchFileWord(Base):
-    """A word in a file; ``shared`` letters of it also begin the file's word before it in order.
+    """A word in a file, with the length of the prefix shared with the preceding word.
 
-    A file has hundreds of words that begin with "sam", but only the first of them shares fewer than
-    three letters. So a search for a beginning reads one row for each file, not for each word.
+    The words are in sorted order. A file has hundreds of words that begin with "sam", but only the
+    first of them shares fewer than three letters. So a prefix search reads one row for each file,
+    not for each word.
     """
 
     __tablename__ = "search_file_word"

@@ -31,7 +31,7 @@ class RegisterRow(NamedTuple):
 
     @property
     def obstacle(self) -> str:
-        """Why only number and date can be shown, whatever the office ticks; or nothing."""
+        """The reason why the content can never be shown publicly, or ""."""
         if self.is_erased:
             return _ERASED
         if self.is_marked:
@@ -54,7 +54,7 @@ class PublicRow(NamedTuple):
 
 
 def preview_row(row: RegisterRow, members: AbstractSet[str]) -> PublicRow:
-    """Return the row as it reads once it is public. Any other counterpart may be a person."""
+    """Build the row as if public, hiding a counterpart that is no member or applicant."""
     is_organisation = row.counterpart in members or row.counterpart == row.applicant
     counterpart = row.counterpart if is_organisation else ""
     return PublicRow(
@@ -63,6 +63,7 @@ def preview_row(row: RegisterRow, members: AbstractSet[str]) -> PublicRow:
 
 
 def to_public_row(row: RegisterRow, members: AbstractSet[str]) -> PublicRow:
+    """Build the public row: in full if released, otherwise only its number and date."""
     if row.is_public and not row.obstacle:
         return preview_row(row, members)
     content = _ERASED if row.is_erased else ""

@@ -27,6 +27,7 @@ def _select_years() -> db.Statement:
 
 
 def list_rows(session: Session, year: int) -> list[RegisterRow]:
+    """List a year's non-voided records with all their fields, newest first."""
     statement = _select_rows(first=date(year, 1, 1), last=date(year, 12, 31))
     return db.fetch_all(session, RegisterRow, statement)
 

@@ -25,6 +25,7 @@ class ReviewForm(ConfirmForm):
 
 
 def _choose_year(year: int | None) -> tuple[int, list[int]]:
+    """Return the given or latest year and all years with records; 404 for any other."""
     years = queries.list_years(db.session()) or [clock.today().year]
     if year is not None and year not in years:
         abort(404)

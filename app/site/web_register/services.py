@@ -15,7 +15,10 @@ _record_audit = audit_log.Recorder("web_register")
 def choose_public_records(
     session: Session, *, actor: Actor, year: int, record_ids: Collection[int]
 ) -> None:
-    """Show these of a year's records and hide the others. One with an obstacle is left as it is."""
+    """Make these of a year's records public and hide the rest, logging each change.
+
+    A record that is erased, marked or has a personnummer is left as it is.
+    """
     changed_ids = [
         row.id
         for row in queries.list_rows(session, year)

@@ -260,7 +260,7 @@ def needs_second_factor(rule: LoginFactor, *, enrolled: bool) -> bool:
 
 
 def must_enrol(rule: LoginFactor, *, enrolled: bool, office: bool) -> bool:
-    """Say whether a login may do nothing but add a second factor until there is one."""
+    """Return whether the rule confines this office user to adding a second factor."""
     return office and not enrolled and rule is LoginFactor.OFFICE
 
 
@@ -304,8 +304,8 @@ def _encode_letter(letter: str) -> str:
 def matches_certified_name(name: str, certified: str) -> bool:
     """Check that a certificate's name matches the person named in the minutes (rule ATT).
 
-    A certificate holds every given name: all words of the shorter name must appear in the longer
-    one, in order, including the first and the last.
+    A certificate holds every given name: all words of ``name`` must appear in ``certified``, in
+    order, and both must end with the same word.
     """
     name_words, certified_words = _split_name(name), _split_name(certified)
     if not name_words or not certified_words or name_words[-1] != certified_words[-1]:
@@ -362,6 +362,7 @@ def find_password_weakness(password: str, own_words: Iterable[str] = ()) -> str 
 
 
 def _is_common_password(password: str) -> bool:
+    """Return whether a password is a common word, lacks letters or varies too little."""
     lowered = password.casefold().translate(_PLAIN)
     if len(set(lowered)) < _MIN_DISTINCT or not re.search(r"[^\W\d_]", lowered):
         return True

@@ -63,7 +63,7 @@ def format_signing_statement(statement: str, bound_to: str) -> str:
 def validate_claims(
     provider: Provider, claims: Mapping[str, Any], *, nonce: str, begun_at: datetime
 ) -> Identity:
-    """Validate an ID token's claims and return the identity.
+    """Check an ID token's nonce, subject, and e-ID level and age; return the identity.
 
     Its signature, issuer, audience and lifetime have already been checked.
     """

@@ -39,7 +39,9 @@ class Provider:
     client: str
     key: str = ""  # file names, relative to the file of providers
     secret_file: str = ""
+    # The accepted assurance levels of an e-ID.
     levels: tuple[str, ...] = ()
+    # A login that is bound to this provider may not have a password.
     exclusive: bool = False
     expires: date | None = None  # the last day of the key or the secret
 
@@ -64,6 +66,7 @@ def parse_providers(sections: Mapping[str, Any]) -> tuple[Provider, ...]:
 
 
 def list_config_errors(sections: Mapping[str, Any], *, production: bool) -> list[str]:
+    """Return Swedish errors for an empty file, invalid sections and duplicate issuers."""
     if not sections:
         return ["Filen anger ingen tjänst. Lägg till en, eller ta bort KLUBBA_LOGIN."]
     errors: list[str] = []
@@ -99,6 +102,7 @@ def _check_names_and_types(provider_id: str, row: Mapping[str, Any]) -> Iterator
 
 
 def _check_values(row: Mapping[str, Any], production: bool) -> Iterator[str]:  # noqa: FBT001
+    """Yield errors for the issuer URL, the kind, and that kind's own settings."""
     issuer = row["issuer"].strip()
     if not is_secure_url(issuer, allow_loopback=not production) or re.search(r"[?#]", issuer):
         yield "issuer ska vara en adress som börjar med https://, utan ? och #."
@@ -138,7 +142,7 @@ def _check_entra(row: Mapping[str, Any], issuer: str) -> Iterator[str]:
 
 
 def is_secure_url(url: str, *, allow_loopback: bool) -> bool:
-    """Check that secrets may be sent to a URL: it uses TLS or stays on this machine."""
+    """Return whether a URL is https or, with ``allow_loopback``, http on this machine."""
     try:
         parts = urlsplit(url)
     except ValueError:

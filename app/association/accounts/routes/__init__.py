@@ -119,7 +119,7 @@ _CREDENTIAL_ISSUING_ENDPOINTS = {
 
 
 def load_session_user(token: str) -> SessionUser | None:
-    """Load the user of a session token with today's seats, in two queries."""
+    """Load a token's user with today's seats, note the session's use, and set ``g.login``."""
     now = clock.now()
     with _open_read_session() as session:
         login = queries.find_open_session(session, token, now=now)
@@ -146,6 +146,7 @@ def redirect_limited_login() -> ViewResponse | None:
 
 
 def refuse_issuing_after_eid() -> None:
+    """Refuse the pages that add or change a way to log in, in a session opened with e-ID."""
     if request.endpoint in _CREDENTIAL_ISSUING_ENDPOINTS:
         flask.g.login.refuse_after_eid()
 
@@ -357,6 +358,7 @@ def login_again() -> ViewResponse:
 def render_resend(
     kept_fields: list[tuple[str, str]], target: str, author_id: int | None
 ) -> ViewResponse:
+    """Offer to resend a kept form, noting whether another user has now logged in."""
     actor = current_actor()
     is_other_user = author_id is not None and actor is not None and author_id != actor.user_id
     return render_template(

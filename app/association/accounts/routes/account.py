@@ -196,6 +196,7 @@ def renew_recovery_codes() -> ViewResponse:
 
 
 def _render_factor_confirmation(form: FactorForm, factor_kind: str, name: str = "") -> ViewResponse:
+    """Ask for password and second factor; redirect if the user has no second factor."""
     user_factors = queries.load_second_factors(db.session(), require_actor().user_id)
     if not user_factors.enrolled:
         return redirect_to("accounts.second_factors")

@@ -80,6 +80,7 @@ def outside_answer(provider_id: str) -> ViewResponse:
 def _return_with_error(
     attempt: OutsideAttempt, purpose: AttemptPurpose, continuation: Continuation, reason: str
 ) -> ViewResponse:
+    """Return to where the attempt began with the error; a signing form is reposted."""
     if purpose is AttemptPurpose.SIGN:
         with db.transaction() as session:
             attempts.store_failure_reason(session, attempt, reason)
@@ -111,6 +112,7 @@ def _hash_state() -> str:
 
 
 def _start_session(login: sessions.SignedInAs | sessions.SecondStep) -> None:
+    """Log the browser in, remembering which provider visit led to the login."""
     flask.session[LOGIN_VISIT] = _hash_state()
     start_session(login)
 
@@ -129,6 +131,7 @@ def _build_kept_form_context(continuation: Continuation) -> dict[str, object]:
 
 
 def _redeem_code(provider: Provider, attempt: OutsideAttempt) -> "VerifiedToken":
+    """Claim the attempt and exchange the provider's code for a token, once per request."""
     # A request that loses a race is run again, but a code can be redeemed only once.
     if "outside_token" not in g:
         with db.transaction() as session:
@@ -146,6 +149,7 @@ def _redeem_code(provider: Provider, attempt: OutsideAttempt) -> "VerifiedToken"
 def _finish_attempt(
     provider: Provider, attempt: OutsideAttempt, continuation: Continuation
 ) -> ViewResponse:
+    """Redeem and validate the provider's answer, then sign, log in or bind by purpose."""
     actor = current_actor()
     if attempt.user_id is not None and (actor is None or actor.user_id != attempt.user_id):
         raise DomainError("outside.other_login")
@@ -166,6 +170,7 @@ def _finish_attempt(
 def _log_in(
     provider: Provider, attempt: OutsideAttempt, identity: Identity, continuation: Continuation
 ) -> ViewResponse:
+    """Consume the attempt, log in, and go on to the target, second step or kept form."""
     with db.transaction() as session:
         attempts.consume_attempt(attempt)
         writer_id = queries.find_user_id_by_token(session, flask.session.get("_user_id", ""))
@@ -182,6 +187,7 @@ def _log_in(
 def _bind_identity(
     provider: Provider, attempt: OutsideAttempt, identity: Identity, continuation: Continuation
 ) -> ViewResponse:
+    """Consume the attempt and bind the identity; also log in if it came by e-mailed link."""
     login, purpose = None, attempt.purpose
     with db.transaction() as session:
         attempts.consume_attempt(attempt)

@@ -119,6 +119,7 @@ def review_identity(person_id: int, binding_id: int) -> ViewResponse:
 
 
 def list_comparison_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+    """Return the office's tasks to compare names on pending e-IDs, except the actor's own."""
     waiting = queries.list_waiting_bindings(session) if actor.may(domain.MANAGE_PEOPLE) else ()
     return [
         Task(

@@ -90,6 +90,7 @@ def redirect_to_provider(
 
 
 def build_return_url(purpose: AttemptPurpose, continuation: Continuation) -> str:
+    """Return the URL of the page where an attempt with this purpose began."""
     token, target = continuation.link_token, continuation.target or None
     if purpose is AttemptPurpose.ENTRY_LINK:
         return url_for("entry_link.enter", token=token)

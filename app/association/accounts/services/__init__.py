@@ -71,11 +71,10 @@ def create_person(
 def edit_person(
     session: Session, *, actor: Actor, person_id: int, version: int, facts: PersonFacts
 ) -> bool:
-    """Update a person's details; the login follows the person's e-mail address.
+    """Update a person and their login's address; return whether failed e-mails were moved.
 
+    Pending and undelivered e-mails get the new address, unless somebody else shares the old one.
     The user is notified of the change at the former address.
-
-    Returns whether any undelivered e-mails were given the new address.
 
     Raises:
         EditConflict: when somebody else saved first; carries both texts.
@@ -122,7 +121,10 @@ def _require_family_name(facts: PersonFacts) -> None:
 
 
 def _set_login_email(session: Session, actor: Actor | None, user: User, email: str) -> None:
-    """Set a login's e-mail unless it is taken, and notify an active user at the old one."""
+    """Set a login's e-mail, expire its invitations, and warn an active user's old address.
+
+    Raises DomainError if the address is empty or taken.
+    """
     address = domain.normalize_email(email)
     if not address:
         raise DomainError("accounts.email_missing", field="email")
@@ -150,7 +152,7 @@ def invite(
     email: str,
     build_link: Callable[[str], str] = notifications.build_invitation_url,
 ) -> str:
-    """E-mail a person a one-time link to create a login, and return the link.
+    """E-mail a one-time link, creating or reopening the person's login; return the link.
 
     ``build_link`` makes a link from a token. Earlier links stop working; a closed login is
     reopened, without its old password.
@@ -195,6 +197,7 @@ def invite_all(
 def _create_or_reopen_login(
     session: Session, person: Person, email: str, actor: Actor | None
 ) -> User:
+    """Create or update a login with this address; a closed one reopens without password."""
     user = person.user or User(person=person, email="", created_at=clock.now())
     _set_login_email(session, actor, user, email)
     if user.closed_at is not None:
@@ -207,9 +210,10 @@ def _create_or_reopen_login(
 
 
 def request_password_reset(session: Session, *, email: str, network: str = "") -> None:
-    """Send a password reset link if the address belongs to an open login.
+    """E-mail a password reset link to an open login, within the rate limits.
 
-    The requester is never told whether it does. Second factors are left unchanged.
+    The requester is never told whether the login exists. A login with only outside identities gets
+    a notice instead of a link. Second factors are left unchanged.
 
     Raises:
         LimitReached: after many requests from the same network, whatever addresses they named.
@@ -245,6 +249,7 @@ def expire_invitations(session: Session, user: User) -> None:
 def _create_invitation(
     session: Session, user: User, lifetime: timedelta = domain.INVITATION_LIFE
 ) -> tuple[str, Invitation]:
+    """Expire the login's earlier invitations, and return a new one with its token."""
     expire_invitations(session, user)
     now = clock.now()
     token, expires_at = secrets.token_urlsafe(32), now + lifetime
@@ -283,9 +288,9 @@ def _explain_used_invitation(user: User) -> DomainError:
 def use_invitation(
     session: Session, *, token: str, password: str, user_agent: str
 ) -> SignedInAs | SecondStep:
-    """Set a password through a one-time link and log in, possibly with a second step.
+    """Set a password by one-time link, close other sessions, and log in or go to step two.
 
-    Called on POST only, since mail scanners open links. Other sessions of the login are closed.
+    Called on POST only, since mail scanners open links.
 
     Raises:
         DomainError: the link cannot be used, or the password is weak (field ``password``).
@@ -311,6 +316,7 @@ def create_first_login(session: Session, *, facts: PersonFacts, password: str) -
 
 
 def ensure_login(session: Session, person: Person) -> User:
+    """Return the person's login, even a closed one, or create one without a password."""
     return person.user or _create_or_reopen_login(session, person, person.email, None)
 
 
@@ -323,7 +329,9 @@ def set_first_password(session: Session, person: Person, password: str) -> User:
 
 
 def close_user(session: Session, *, actor: Actor, person_id: int) -> None:
-    """Close a person's login at once; the person stays in the register.
+    """Close a person's login, ending its sessions, entry links and outside identities.
+
+    The person stays in the register.
 
     Raises:
         DomainError: there is no open login, or it is one's own.

@@ -60,6 +60,7 @@ def begin_attempt(
     bound_to: str = "",
     statement: str = "",
 ) -> OutsideAttempt:
+    """Count against the network's rate limit, and store a new attempt at a provider."""
     quotas.spend(session, ATTEMPTS_PER_NETWORK, network)
     attempt = OutsideAttempt(
         reference_hash=hash_token(reference),
@@ -87,6 +88,7 @@ def read_continuation(attempt: OutsideAttempt) -> Continuation:
 
 
 def store_failure_reason(session: Session, attempt: OutsideAttempt, reason: str) -> None:
+    """Save why an attempt failed, for its form to show, unless it is already used."""
     session.refresh(attempt, with_for_update=True)
     if attempt.used_at is None:
         continuation = replace(read_continuation(attempt), refusal=reason)
@@ -112,6 +114,7 @@ def claim_attempt(session: Session, attempt: OutsideAttempt) -> None:
 
 
 def consume_attempt(attempt: OutsideAttempt) -> None:
+    """Mark the attempt as used, and erase its continuation, evidence and verifier."""
     attempt.used_at = clock.now()
     attempt.continuation = attempt.pending_evidence = attempt.verifier = ""
 

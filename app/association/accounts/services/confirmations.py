@@ -29,7 +29,10 @@ _ACTION = "accounts.confirm_with_eid"
 def request_confirmation(
     session: Session, actor: Actor, choice: str, bound_to: str, statement: str
 ) -> NoReturn:
-    """Send the signer to the provider. ``choice`` is "provider:SHA-256", as the page showed."""
+    """Check the chosen e-ID and document, then raise ConfirmationNeeded to redirect.
+
+    ``choice`` is "provider:SHA-256", as the page showed.
+    """
     provider_id, _, shown_sha256 = choice.partition(":")
     providers = {provider.id: provider for provider in queries.list_eids(session, actor.user_id)}
     if provider_id not in providers:
@@ -47,7 +50,7 @@ def store_pending_evidence(
     identity: outside.Identity,
     token: "VerifiedToken",
 ) -> None:
-    """Keep the provider's answer until the signature's own transaction uses it."""
+    """Check that the e-ID is the signer's, and keep its answer encrypted until signing."""
     _refuse_other_person(session, attempt, provider.issuer, identity.subject)
     evidence = {
         "format": _FORMAT,
@@ -130,6 +133,7 @@ def verify_evidence(session: Session) -> list[Verification]:
 
 
 def _describe_evidence_problem(log_details: dict[str, Any]) -> str:
+    """Verify a stored e-ID confirmation again; return its fault in Swedish, or ""."""
     from app.association.accounts.services import oidc  # noqa: PLC0415 -- see that module
 
     try:

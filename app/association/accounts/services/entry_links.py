@@ -24,13 +24,17 @@ _TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts
 
 
 def _may_create_login(session: Session, person: Person) -> bool:
+    """Return whether the login is open but unactivated, or absent with its address free."""
     if person.user is not None:
         return not person.user.is_activated and person.user.closed_at is None
     return queries.find_user_by_email(session, person.email) is None
 
 
 def issue_link(session: Session, *, actor: Actor | None, person_id: int, target: str) -> str:
-    """Return e-mail text with a link to ``target``, personal if the person has no login."""
+    """Return link text for an e-mail; store a personal link if the person cannot log in.
+
+    A personal link is logged as an invitation, except in automatic reminders after the first.
+    """
     person = queries.get_person_entity(session, person_id)
     if not person.email or not _may_create_login(session, person):
         return absolute_url(target)
@@ -87,6 +91,7 @@ def get_usable_link(session: Session, token: str) -> EntryLink:
 
 
 def lock_usable_link(session: Session, token: str) -> EntryLink:
+    """Lock the link's person, and return the link if it can still create a login."""
     link = get_usable_link(session, token)
     # Of two simultaneous uses, the second must see what the first one did.
     session.refresh(link.person, with_for_update=True)

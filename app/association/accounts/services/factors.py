@@ -38,7 +38,7 @@ def build_app_key(session: Session, secret: str, email: str) -> AppKey:
 
 
 def begin_totp(session: Session, *, actor: Actor, password: str) -> None:
-    """Create the secret for an authenticator app; it becomes active once confirmed.
+    """Check the password and create an authenticator secret, active once confirmed.
 
     Raises:
         DomainError: ``accounts.totp_exists``, or the password is wrong.
@@ -51,6 +51,7 @@ def begin_totp(session: Session, *, actor: Actor, password: str) -> None:
 
 
 def _store_secret(session: Session, user_id: int, secret: str) -> None:
+    """Replace the user's authenticator app with a new, unconfirmed secret."""
     session.execute(delete(Totp).where(Totp.user_id == user_id))
     session.add(Totp(user_id=user_id, secret=strong.encrypt_secret(secret), created_at=clock.now()))
     session.flush()
@@ -196,10 +197,9 @@ def renew_recovery_codes(session: Session, /, *, actor: Actor, **credentials: st
 
 
 def reset_second_factor(session: Session, *, actor: Actor | None, person_id: int) -> None:
-    """Take away all of a person's second factors and bindings, after the office has met the person.
+    """Remove a person's second factors and bindings, end their sessions, and e-mail them.
 
-    ``actor`` is None at the command line, for the one who has nobody to ask. Every session of the
-    login is closed, and the person gets a mail about it.
+    The office does this after meeting the person. ``actor`` is None at the command line.
 
     Raises:
         DomainError: ``accounts.no_login`` when there is no login; ``accounts.cannot_reset_own``;

@@ -24,6 +24,7 @@ from app.kernel.database import audit_log
 def log_in(
     session: Session, provider: Provider, identity: Identity, *, user_agent: str
 ) -> sessions.SignedInAs | sessions.SecondStep:
+    """Open a session for an accepted identity; a single-factor one may need a second step."""
     binding = queries.find_binding(session, provider.issuer, identity.subject)
     if binding is None or binding.user.closed_at is not None:
         raise DomainError("outside.unknown_eid" if provider.is_eid else "outside.unknown_account")
@@ -63,6 +64,7 @@ def add_password(session: Session, *, login: queries.OpenSession, password: str)
 
 
 def refuse_closed_password(user: User) -> None:
+    """Raise DomainError if the user is bound to a provider that excludes passwords."""
     for provider in queries.list_providers():
         if provider.exclusive and provider.issuer in user.bound_issuers:
             raise DomainError("outside.password_closed", provider=provider.name)
@@ -71,7 +73,7 @@ def refuse_closed_password(user: User) -> None:
 def bind_identity(
     session: Session, user: User, provider: Provider, identity: Identity, origin: AttemptPurpose
 ) -> OutsideIdentity:
-    """Bind the identity. An e-ID with another name than the person's waits for the office."""
+    """Bind an identity and e-mail the user; an e-ID in another name awaits the office."""
     if binding := queries.find_binding(session, provider.issuer, identity.subject):
         if binding.user_id != user.id:
             raise DomainError("outside.identity_taken")
@@ -101,6 +103,7 @@ def bind_identity(
 
 
 def _accept_binding(session: Session, binding: OutsideIdentity) -> None:
+    """Accept a binding, expire e-mailed links and notify; drop the password if exclusive."""
     user, now = binding.user, clock.now()
     binding.accepted_at = now
     providers = queries.list_providers()
@@ -127,7 +130,7 @@ def approve_binding(session: Session, *, actor: Actor, person_id: int, binding_i
 
 
 def unbind_identity(session: Session, *, actor: Actor, person_id: int, binding_id: int) -> None:
-    """End a binding, one's own or as the office."""
+    """End a binding and its sessions, and notify; refuse to end one's own last way in."""
     binding = queries.get_binding(session, person_id, binding_id)
     _end_binding(session, actor, binding)
     if binding.user_id == actor.user_id and not binding.user.is_activated:
@@ -140,6 +143,7 @@ def unbind_all(session: Session, actor: Actor | None, user: User) -> None:
 
 
 def _end_binding(session: Session, actor: Actor | None, binding: OutsideIdentity) -> None:
+    """End a binding, revoke sessions opened with its kind, audit it and e-mail the user."""
     binding.ended_at = clock.now()
     if binding.accepted_at is not None:
         _revoke_sessions(session, binding.user_id, binding.kind)

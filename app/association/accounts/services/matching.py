@@ -52,6 +52,10 @@ class Match:
 
 
 def match_person(people: Sequence[PersonRow], name: str, email: str, answer: str = "") -> Match:
+    """Match by address and name, or else by name; unsettled if the office must choose.
+
+    ``answer`` is the office's choice among the namesakes.
+    """
     if person := find_by_address_and_name(people, name, email):
         return Match(person)
     words = _split_name(name)
@@ -72,7 +76,7 @@ def match_person(people: Sequence[PersonRow], name: str, email: str, answer: str
 def match_typed_person(
     people: Sequence[PersonRow], name: str, email: str, answer: str = ""
 ) -> Match:
-    """Match as an import does, but also ask when the address is somebody else's."""
+    """Match like ``match_person``, but also ask when the address is somebody else's."""
     match, holders = match_person(people, name, email, answer), list_address_holders(people, email)
     if not holders or match.person in holders:
         return match
@@ -94,6 +98,7 @@ def _drop_rejected(candidates: Sequence[PersonRow], answer: str) -> list[PersonR
 
 
 def _needs_no_answer(namesakes: Sequence[PersonRow]) -> bool:
+    """Return whether there is no namesake, or just one who has no login."""
     return len(namesakes) <= 1 and all(row.user_id is None for row in namesakes)
 
 
@@ -126,7 +131,7 @@ def find_or_create_person(
     answer: str = "",
     is_typed: bool = False,
 ) -> int:
-    """Return the person's id; raises DomainError while the office has to choose."""
+    """Return the id of the matching or a new person; raise if the office must choose."""
     matcher = match_typed_person if is_typed else match_person
     match = matcher(queries.list_people(session), facts.name, facts.email, answer)
     if not match.is_settled:
@@ -135,7 +140,7 @@ def find_or_create_person(
 
 
 def find_mailbox_owner(session: Session, email: str) -> PersonRow | None:
-    """Find the person without a login whom somebody with access to this mailbox may become.
+    """Find the person whom a sign-up with this address may claim, or raise if reserved.
 
     Raises:
         DomainError: ``accounts.address_reserved`` when the address is shared or its owner has a

@@ -104,6 +104,7 @@ def verify_token(provider: Provider, text: str, key: dict[str, Any], at: datetim
 
 
 def _refuse_token(provider: Provider, error: Exception) -> DomainError:
+    """Log why a token was rejected, and return the DomainError to raise."""
     log.warning("Ett svar från [%s] underkändes: %r", provider.id, error)
     return DomainError("outside.bad_token", provider=provider.name)
 
@@ -184,6 +185,7 @@ class Client:
         }
 
     def redeem_code(self, code: str, verifier: str) -> VerifiedToken:
+        """Exchange an authorization code for an ID token, and verify the token."""
         endpoint = self._get_discovery().metadata["token_endpoint"]
         session = OAuth2Session(
             self.provider.client,
@@ -232,6 +234,7 @@ class Client:
             return self._get_discovery(_RETRY_AFTER).keys.get_by_kid(kid, {"use": "sig"})
 
     def _get_discovery(self, max_age: timedelta = _CACHE_LIFE) -> _Discovery:
+        """Return cached or newly fetched metadata; fail at once after a recent failure."""
         discovery, failure, now = self._discovery, self._failure, clock.now()
         if discovery and now - discovery.fetched_at < max_age:
             return discovery
@@ -312,6 +315,7 @@ class Client:
             ) from error
 
     def _log_unavailable(self, cause: str) -> UnavailableError:
+        """Log the cause, and return the UnavailableError to raise."""
         log.warning("[%s] %s", self.provider.id, cause)
         return UnavailableError(self.provider, cause)
 

@@ -32,10 +32,11 @@ def check_before_send(
     with_entry_links: bool = False,
     names_by_address: Mapping[str, str] | None = None,
 ) -> SendCheck:
-    """Check that these people can be e-mailed and log in; ``with_own_link`` need no login.
+    """Report what would keep these people from getting an e-mail or from logging in.
 
-    ``with_entry_links`` says that the e-mail's link comes from ``entry_links.issue_link``.
-    ``names_by_address`` are further recipients who need a login but are known only by address.
+    Those in ``with_own_link`` need no login. ``with_entry_links`` says that the e-mail's link comes
+    from ``entry_links.issue_link``. ``names_by_address`` are further recipients who need a login
+    but are known only by address.
     """
     recipient_ids = set(person_ids)
     people = queries.list_people(session) if recipient_ids or names_by_address else ()

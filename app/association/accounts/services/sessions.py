@@ -57,7 +57,7 @@ def login(
     user_agent: str,
     browser: domain.KnownBrowser | None = None,
 ) -> SignedInAs | SecondStep:
-    """Check the e-mail and password, then open a session or start the second step.
+    """Check the password under failure limits, then open a session or start step two.
 
     ``address`` is the machine's, ``browser`` the one that it may be known by.
 
@@ -110,7 +110,7 @@ def _create_pending_login(
 
 
 def get_pending_login(session: Session, token: str) -> PendingLogin:
-    """Return the login that waits for its second factor, with its person.
+    """Return the login that awaits its second factor; raise if it is expired or used.
 
     Raises:
         DomainError: ``accounts.pending_lapsed`` ten minutes after the password, or when used.

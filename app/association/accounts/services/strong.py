@@ -35,7 +35,7 @@ from app.kernel.health.checks import read_only_session
 
 # OWASP's second choice: strong enough, and four logins at once stay under a worker's memory.
 hasher = PasswordHasher(time_cost=2, memory_cost=19 * 1024, parallelism=1)
-# Made from a word that nobody has, so that an unknown address costs as much time as a known one.
+# A hash that matches no user, so that an unknown address takes as long as a known one.
 _DUMMY_HASH = hasher.hash("ingen har det här lösenordet")
 
 
@@ -219,7 +219,7 @@ _GUESSES = {"accounts.wrong_code", "accounts.wrong_passkey"}
 def confirm_password(
     session: Session, *, actor: Actor, password: str, field: str = "password"
 ) -> User:
-    """Check the actor's password before a sensitive action, and return their user.
+    """Check the actor's password under a failure limit, and return their user.
 
     Raises:
         DomainError: ``accounts.wrong_password`` on the field;
@@ -283,6 +283,7 @@ def confirm_strongly(
 
 
 def build_assurance(session: Session, user: User, method: str) -> str:
+    """Return the method's name, followed by others' recent interventions in the login."""
     return domain.build_assurance(
         method,
         _list_recent_interventions(session, user, domain.INTERVENTION_ACTIONS),
@@ -335,6 +336,7 @@ def verify_second_factor(
 
 
 def _verify_code(session: Session, user: User, code: str, purpose: domain.Purpose) -> str:
+    """Use up an app code, or a recovery code unless signing; return the method's name."""
     if not code:
         raise DomainError("accounts.code_missing", field="code")
     factors = queries.load_second_factors(session, user.id)

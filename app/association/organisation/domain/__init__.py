@@ -116,7 +116,7 @@ def format_genitive(body_name: str) -> str:
     return name if name.endswith(("s", "x", "z")) else f"{name}s"
 
 
-# What may stand within braces, and how many digits: read here alone, to check and to write.
+# The placeholders and their widths; used both to validate and to fill patterns.
 _FIELD = re.compile(r"\{(number|serial|year)(?::0?([1-9])d?)?\}")
 _YEAR_DIGITS = {None, "2", "4"}
 _DIGITS = re.compile(r"\d+")
@@ -262,7 +262,7 @@ class Charter:
 
     @property
     def fixed_items(self) -> str:
-        """Return the headings that every new agenda begins with, one a line."""
+        """The opening and closing headings of every new agenda, one per line."""
         return f"{self.opening_items}\n{self.closing_items}"
 
     def adapt_to_body(self, body_name: str) -> Self:

@@ -20,7 +20,10 @@ class Numbered(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class NumberSeries:
-    """One series in one year; ``format_number`` writes a number as in documents: "§ 57"."""
+    """One number series in one year.
+
+    ``asked`` is its label in the form, and ``written`` formats a number as it is printed: "§ 57".
+    """
 
     counter: str
     numbered: Numbered

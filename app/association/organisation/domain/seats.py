@@ -33,7 +33,7 @@ class SeatFacts:
 
     @property
     def span(self) -> str:
-        """Return the time in words."""
+        """The seat's period in Swedish: "från … till och med …" or "tills vidare"."""
         end = f"till och med {self.valid_to}" if self.valid_to else "tills vidare"
         return f"från {self.valid_from} {end}"
 
@@ -80,7 +80,7 @@ def list_shortcomings(
     *,
     outside_region: Collection[int] = (),
 ) -> list[Shortcoming]:
-    """List what rules F1, F9, F11 and F13 say about the members and the board's seats of a day.
+    """List how the members and the board's seats deviate from F1, F9, F11 and F13.
 
     ``members`` holds (name, party type) by id; ``outside_region`` are the ids of the kommuner
     that belong to no region.
@@ -197,9 +197,9 @@ _AHEAD = timedelta(days=90)  # so early that members have time to appoint anew
 
 
 def group_ending_seats(seats: Sequence[SeatFacts], day: date) -> dict[date, list[str]]:
-    """Group by last day the names of people whose seats end within three months (rule F11).
+    """Group by last day the holders of seats ending within 90 days, with no successor.
 
-    ``seats`` are all present and future seats of the body; those with a successor are left out.
+    Rule F11. ``seats`` are all present and future seats of the body.
     """
     ending: dict[date, list[str]] = {}
     coming = [seat for seat in seats if seat.valid_from > day]

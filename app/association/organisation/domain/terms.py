@@ -16,7 +16,7 @@ ASK_AHEAD = timedelta(days=30)  # before a board seat ends, about the seats that
 
 
 def find_earlier_board_end(seat: SeatFacts, board_seats: Iterable[SeatFacts]) -> date | None:
-    """Return the holder's last day in the board, if this seat began by then and goes on."""
+    """Return the holder's last day in the board if this seat outlasts it, else None."""
     ends = [
         other.valid_to or date.max
         for other in board_seats
@@ -63,5 +63,6 @@ def list_vacancies(member_ids: Iterable[int], seats: Iterable[SeatFacts]) -> lis
 
 
 def _place(seat: SeatFacts) -> tuple[int | None, Role]:
+    """Return a seat's member and role, counting the chairs as regular members."""
     role = Role.SUBSTITUTE if seat.role is Role.SUBSTITUTE else Role.REGULAR
     return seat.member_organisation_id, role

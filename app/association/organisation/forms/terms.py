@@ -40,6 +40,7 @@ class TermForm(Form):
     def for_places(
         cls, places: Sequence[Place], people: Sequence[PersonRow], first_day: date, last_day: date
     ) -> Self:
+        """Build the form with a group of fields for each place that has no successor."""
         open_places = [place for place in places if place.successor is None]
         names = {"": "Vakant eller ny person"} | {
             str(row.id): f"{row.family_name}, {row.given_name}{row.label_suffix}" for row in people

@@ -197,11 +197,13 @@ class _Step:
 
 
 def _check_number(form: forms.SetUpAssociationForm) -> None:
+    """Validate the organisation number, and normalize it in the form."""
     number = form.organisation_number
     number.data = normalize_organisation_number(number.data or "")
 
 
 def _check_members(form: forms.SetUpMembersForm) -> None:
+    """Reject an empty member list or a repeated name."""
     names = [name for name, _ in form.to_members()]
     if not names:
         raise DomainError("association.members_missing")
@@ -368,6 +370,7 @@ def _collect_answers() -> dict[str, Any]:
 
 
 def _create_association(session: Session, form: forms.SetUpPasswordForm) -> sessions.SignedInAs:
+    """Create the association from the saved answers, set features, log in the director."""
     if form.password.data != form.again.data:
         raise DomainError("accounts.passwords_differ", field="again")
     answers, features_form = _collect_answers(), _load_step_form(FeaturesForm, "delar")
@@ -400,7 +403,7 @@ def find_association_for_header() -> queries.PageHead | None:
 
 
 def redirect_to_set_up() -> ViewResponse | None:
-    """Redirect visitors to the set-up while the installation has no association."""
+    """Redirect anonymous GETs of pages to the set-up while there is no association."""
     endpoint = request.endpoint or "static"
     if request.method != "GET" or endpoint in {"static", "health", "metrics"}:
         return None
@@ -439,7 +442,7 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
             rule="sista dagen i styrelsen",
         )
         for seat in meeting_seats
-        if seat.valid_to is None  # a last day of its own is the office's answer
+        if seat.valid_to is None  # A seat with its own last day is already settled.
         and (last_day := find_earlier_board_end(seat, seats))
         and last_day <= today + ASK_AHEAD
     ]

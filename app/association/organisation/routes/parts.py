@@ -61,6 +61,7 @@ def order_members() -> ViewResponse:
 
 
 def _parse_requested_order(ids: list[int]) -> list[int]:
+    """Return the posted dragged order, or ``ids`` with one moved up or down in place."""
     if "order" in request.form:
         return [int(part) for part in request.form["order"].split(",") if part.isdigit()]
     action, _, number = request.form.get("do", "").partition(":")
@@ -131,6 +132,7 @@ def edit_notice_board(board_id: int) -> ViewResponse:
 
 
 def _list_possible_board_owners(current_id: int | None = None) -> list[MemberOrganisation]:
+    """Return the members that may own a notice board, plus the current owner."""
     return [
         member
         for member in queries.list_members(db.session())
@@ -304,6 +306,7 @@ def edit_seat(seat_id: int) -> ViewResponse:
 
 
 def _handle_seat_form(place: _Place, stored: Seat | None = None) -> ViewResponse:
+    """Show and save the form that adds or edits a seat; may end committee seats too."""
     session = db.session()
     defaults: dict[str, Any] = {}
     if stored is None:

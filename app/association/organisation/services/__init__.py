@@ -355,6 +355,7 @@ def edit_seat(session: Session, *, actor: Actor, seat_id: int, values: SeatValue
 
 
 def move_seat_start(session: Session, *, actor: Actor, seat_id: int, day: date) -> None:
+    """Change a seat's first day, validated and audited like any seat edit."""
     values = db.from_row(SeatValues, queries.get_row(session, models.Seat, seat_id), valid_from=day)
     edit_seat(session, actor=actor, seat_id=seat_id, values=values)
 
@@ -366,6 +367,7 @@ def _require_office_staff(session: Session, field: str | None = None) -> None:
 
 
 def _is_seat_used(session: Session, seat: models.Seat) -> bool:
+    """Return whether a seat was used at a meeting or, outside bodies, for any action."""
     acted = seat.body_id is None and queries.has_acted_during_seat(session, seat)
     return acted or any(seat_used(session, seat))
 
@@ -409,7 +411,7 @@ def _describe_seat(session: Session, values: SeatValues) -> str:
 
 
 def _validate_seat(session: Session, values: SeatValues, *, seat_id: int | None) -> str:
-    """Validate a seat's values and return the holder's name."""
+    """Check a seat's role, member and overlap with others; return the holder's name."""
     person = accounts.get_person(session, values.person_id)
     if values.body_id is None:
         others = queries.list_seats_outside_bodies(session)

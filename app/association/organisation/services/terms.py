@@ -91,8 +91,9 @@ class TermChange:
     leaving: list[SeatRow]
     continuing: list[SeatRow]
     joining: list[SeatRow]
-    other_seats: list[SeatRow]  # that go on into the new term, and that the office may end
-    suggested_ids: set[int]  # of those: the committee seats of those who leave
+    # Seats that continue into the new term, which the office may end.
+    other_seats: list[SeatRow]
+    suggested_ids: set[int]  # Among ``other_seats``: the committee seats of leaving members.
 
 
 def start_term(
@@ -140,6 +141,7 @@ def _appoint(
     *,
     unsaved: Sequence[models.Seat],
 ) -> models.Seat:
+    """Seat one appointee, creating the person if typed; errors point at its place."""
     person = appointment.person
     try:
         if isinstance(person, PersonFacts):
@@ -164,7 +166,10 @@ def _appoint(
 
 
 def _refuse_duplicate(values: SeatValues, unsaved: Sequence[models.Seat]) -> None:
-    """Refuse two choices in the form that clash; ``add_seat`` would speak of a stored seat."""
+    """Reject a person, chair or vice chair that is chosen twice in the same form.
+
+    The error from ``add_seat`` would speak of a stored seat.
+    """
     for seat in unsaved:
         if seat.person_id == values.person_id:
             raise DomainError("association.term_person_twice", name=seat.person.name)
@@ -176,6 +181,7 @@ def _refuse_duplicate(values: SeatValues, unsaved: Sequence[models.Seat]) -> Non
 def _build_term_change(
     session: Session, outgoing: Sequence[SeatRow], board_id: int, first_day: date
 ) -> TermChange:
+    """Sort the board into leaving, continuing and joining; list other seats to review."""
     seats = queries.list_body_seats(session, body_id=board_id)
     incoming = [seat for seat in seats if (seat.valid_to or date.max) >= first_day]
     outgoing_ids = {seat.person_id for seat in outgoing}

@@ -314,7 +314,8 @@ class DecisionCited(NamedTuple):
 
     record_id: int
     paragraph_label: str
-    earlier_on: date | None = None  # one from before Klubba has no record, and is known by its day
+    # A decision from before Klubba has no record, and is identified by its date.
+    earlier_on: date | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -333,7 +334,7 @@ class CaseDeadline(NamedTuple):
     ours: bool = True
 
     def mark(self, today: date) -> str:
-        """Return the kind of status tag: coloured only where somebody has to act."""
+        """Return the tag style: "late" if overdue, "warning" if ours, else "coming"."""
         if self.due is not None and self.due < today:
             return "late"
         return "warning" if self.ours else "coming"

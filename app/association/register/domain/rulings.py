@@ -19,6 +19,7 @@ class Verdict(StrEnum):
 
     @property
     def postpones(self) -> bool:
+        """Whether the verdict refers the matter back or tables it."""
         return self in {Verdict.REFER_BACK, Verdict.TABLE}
 
 
@@ -36,7 +37,7 @@ class MatterRuling:
     version: str = ""
 
     def has_same_effect(self, other: "MatterRuling | None") -> bool:
-        """Compare everything but the wording."""
+        """Return whether verdict, terms and version are equal; the wording is ignored."""
         effect = (self.verdict, self.terms, self.version)
         return other is not None and effect == (other.verdict, other.terms, other.version)
 
@@ -76,7 +77,7 @@ class TermField:
     verdicts: tuple[Verdict, ...]
     help: str = ""
     default: int | str | None = None
-    row: int = 0  # amounts of one row stand side by side
+    row: int = 0  # Amounts with the same row number are shown side by side.
 
 
 class MatterStage(Enum):

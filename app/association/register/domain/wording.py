@@ -6,7 +6,7 @@ from collections.abc import Sequence
 CONDITION_LEAD = "beslutet gäller på villkor att "
 _CONDITION_LEAD_IN_RELEASE_2 = "som villkor ange att "
 
-# Words that begin a sentence of their own and are no names: small inside another sentence.
+# Common first words that are not names, and so are lower-cased inside another sentence.
 _STARTERS = re.compile(
     "Ansökan|Beloppet|Budgeten|De|Deltagarna|Den|Det|Ekonomin|Ett|En|Flera|Förbundet|"
     "Förbundets|Huvudmannen|I|Ingen|Insatsen|Insatsens|Kostnaderna|Medel|Medlen|Målgruppen|"

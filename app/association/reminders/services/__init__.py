@@ -62,7 +62,7 @@ class ReminderEmail:
     email: Email
     # A last paragraph by lower-case address. It may hold a secret link, so it is only mailed.
     personal: Mapping[str, str] = field(default_factory=dict)
-    # The path of a page that needs a login. The e-mail ends with each recipient's link to it.
+    # The path of a page that needs a login. Each recipient's link to it ends the e-mail.
     page: str = ""
 
 
@@ -72,12 +72,14 @@ class Awaited:
 
     subject: HasIdentity
     title: str
+    # What is awaited, as a Swedish noun for the log: "lägesrapporten".
     thing: str
     who: str
     since: date
     due_on: date
     build_email: Callable[[date], ReminderEmail]
-    place: str = ""  # where the office follows it, if it may
+    place: str = ""  # The path of the page where the office follows it up, if any.
+    # The reminder days, as offsets from ``due_on``.
     days: Sequence[int] = DEFAULT_DAY_OFFSETS
     filed_under: HasIdentity | None = None  # what the mail belongs to, when that is not the subject
     # Stores the time of a reminder, for a package that shows it on its own page.
@@ -85,7 +87,7 @@ class Awaited:
 
     @property
     def key(self) -> queries.Key:
-        """Return the subject's table name and id."""
+        """The subject's table name and id."""
         return self.subject.__tablename__, self.subject.id
 
 
@@ -137,7 +139,7 @@ def _compute_next_day(pending: Awaited, last_sent_on: date | None, today: date) 
 
 
 def send_due_reminders(session: Session) -> None:
-    """Send the reminders that are due. A periodic task of the worker."""
+    """Send the due, unstopped reminders, in office hours only. Run by the worker."""
     if not is_office_hours(clock.now()):
         return
     today = clock.today()
@@ -155,6 +157,7 @@ def send_due_reminders(session: Session) -> None:
 
 
 def _get_awaited_states(session: Session, keys: Sequence[queries.Key]) -> list[AwaitedState]:
+    """Return the states of these keys; raise DomainError if none is still awaited."""
     states = [state for state in list_awaited_states(session) if state.awaited.key in keys]
     if not states:
         raise DomainError("reminder.over")
@@ -185,7 +188,7 @@ def queue_reminder_email(
     subject: HasIdentity,
     attachments: Sequence[dict[str, str]] = (),
 ) -> list[str]:
-    """Queue an e-mail once per address, and return the recipients' names."""
+    """Queue an e-mail once per address, with any link to ``page``; return the names."""
     names_by_email = {email.lower(): name for name, email in reminder.people if email}
     sender = get_sender_name(session)
     for address, name in names_by_email.items():
@@ -205,6 +208,7 @@ def queue_reminder_email(
 
 
 def _send_reminder(session: Session, actor: Actor | None, pending: Awaited) -> int:
+    """Queue, record and audit a reminder; return the number of recipients, maybe 0."""
     today = clock.today()
     email = pending.build_email(today)
     recipient_names = queue_reminder_email(session, email, pending.filed_under or pending.subject)

@@ -25,9 +25,9 @@ def record_arrival(session: Session, *, actor: Actor | None, text: str, path: st
 
 
 def send_arrival_digest(session: Session) -> None:
-    """E-mail the office the arrivals since the last digest. A periodic task of the worker.
+    """When a digest is due, e-mail the office its arrivals (if enabled) and delete them.
 
-    Arrivals at night or on a day off wait until office hours.
+    A periodic task of the worker. Arrivals at night or on a day off wait until office hours.
     """
     now = clock.now()
     arrivals = queries.lock_arrivals(session)

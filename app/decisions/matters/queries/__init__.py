@@ -60,11 +60,12 @@ def list_unconfirmed(session: Session, record_id: int | None = None) -> Sequence
 
 
 def is_ruled(record_id: InstrumentedAttribute[int]) -> ColumnElement[bool]:
-    """Build the SQL condition that a §'s record has had a ruling, or none, applied."""
+    """Build the condition that a §'s record has an applied ruling, even an empty one."""
     return exists().where(SignedRuling.record_id == record_id, SignedRuling.applied_at.is_not(None))
 
 
 def list_case_ids(session: Session) -> Sequence[int]:
+    """List the ids of all cases that are not voided."""
     return session.scalars(select(Case.id).where(Case.struck_at.is_(None)).order_by(Case.id)).all()
 
 

@@ -75,7 +75,7 @@ def count_rulings_in_listed_cases(session: Session) -> int:
 
 
 def list_altered_assignments(session: Session) -> list[tuple[AuditEntry, int]]:
-    """List what release 2 logged as it removed or reworded an assignment, with the §'s id."""
+    """List release 2's log entries of removed or reworded assignments, with the § id."""
     reworded = and_(
         AuditEntry.action == "commission.reworded",
         AuditEntry.subject_type == Commission.__tablename__,

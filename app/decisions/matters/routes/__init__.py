@@ -114,6 +114,7 @@ def ruling(case_id: int, record_id: int) -> ViewResponse:
 
 
 def _load_signed_matter(case_id: int, record_id: int) -> tuple[Matter, DecisionRecorded]:
+    """Load a matter and its signed §, requiring permission to read the meeting."""
     session = db.session()
     matter, signed = stating.load_signed(session, case_id, record_id)
     if signed.paragraph_id is not None:

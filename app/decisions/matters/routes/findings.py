@@ -30,6 +30,7 @@ pages = Blueprint("findings", __name__, url_prefix="/sammantraden/beslut/kontrol
 
 
 def _group_by_paragraph(rows: Iterable[DecisionFinding]) -> list[list[DecisionFinding]]:
+    """Group findings by case, § and time of closing."""
     groups: dict[object, list[DecisionFinding]] = {}
     for row in rows:
         groups.setdefault((row.case_id, row.paragraph_id, row.closed_at), []).append(row)
@@ -39,6 +40,7 @@ def _group_by_paragraph(rows: Iterable[DecisionFinding]) -> list[list[DecisionFi
 @pages.get("")
 @requires(REVIEW_FINDINGS)
 def index() -> ViewResponse:
+    """List the open and the closed findings, grouped by §."""
     session = db.session()
     return render_template(
         "decisions/matters/findings.html",
@@ -50,6 +52,7 @@ def index() -> ViewResponse:
 @pages.post("")
 @requires(REVIEW_FINDINGS)
 def check() -> ViewResponse:
+    """Audit all decisions now and store the findings."""
     with db.transaction() as session:
         audit.store_findings(session, audit.list_findings(session))
     return flash_and_redirect("Besluten är kontrollerade.", "findings.index")

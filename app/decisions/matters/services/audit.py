@@ -156,7 +156,7 @@ def run_check_if_due() -> None:
 def close_findings(
     session: Session, *, actor: Actor, key: str, displayed_keys: str, note: str
 ) -> None:
-    """Close the open findings about one §. ``displayed_keys`` are the keys of those that were read.
+    """Close a §'s open findings with a note, if they are exactly the keys in ``shown``.
 
     Raises:
         DomainError: ``matter.no_note`` on ``note``; ``matter.findings_changed``.

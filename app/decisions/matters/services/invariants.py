@@ -32,6 +32,7 @@ class Violation:
 
 
 def list_violations(session: Session) -> list[Violation]:
+    """List the broken invariants of every matter and of all locked minutes."""
     violations: list[Violation] = []
     for case_id in queries.list_case_ids(session):
         if matter := find_matter(session, case_id):
@@ -42,6 +43,7 @@ def list_violations(session: Session) -> list[Violation]:
 
 
 def check_matter(matter: Matter) -> Iterator[Violation]:
+    """Yield a matter's violations: its own, and those of its rulings and agendas."""
     signed = queries.list_signed(matter.session, matter.case_id)
     carrying = next(
         (paragraph for paragraph in signed if matter.find_ruling_in_effect(paragraph.record_id)),
@@ -115,7 +117,7 @@ def _check_treatments(matter: Matter) -> Iterator[Violation]:
 
 
 def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
-    """Check the §§ that are locked, by themselves or with their minutes."""
+    """Yield the violations (I4–I7) in locked §§: decisions, assignments and requeueing."""
     commissions = assignments.list_for_meeting(session, facts.meeting_id)
     for paragraph in facts.paragraphs:
         if facts.writable and paragraph.immediate_version is None:
@@ -134,7 +136,8 @@ def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
             for clause in paragraph.draft.clauses
             if clause.source is ClauseSource.ASSIGNMENT
         }
-        is_imported = queries.is_imported(session, facts.meeting_id)  # without what it set off
+        # Imported without its side effects
+        is_imported = queries.is_imported(session, facts.meeting_id)
         if keys - {row.clause_key for row in rows} and not is_imported:
             yield Violation("I7", "Beslutet ger ett uppdrag som inte är registrerat.", *where)
         if not is_imported and not _is_requeued_once(session, facts, paragraph):
@@ -153,6 +156,7 @@ def _check_paragraph(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator
 
 
 def _is_requeued_once(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
+    """Say whether an attested §'s postponed parts are queued as they should be (I6)."""
     immediate_version = paragraph.immediate_version
     if facts.state not in ATTESTED and not (immediate_version and immediate_version.attested_on):
         return True

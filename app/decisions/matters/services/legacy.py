@@ -45,6 +45,7 @@ class Doubt:
 
 
 def list_doubts(session: Session) -> list[Doubt]:
+    """List the doubts about every matter, assignment and report from releases 1 and 2."""
     doubts: list[Doubt] = []
     for case_id in queries.list_case_ids(session):
         if matter := find_matter(session, case_id):
@@ -53,6 +54,7 @@ def list_doubts(session: Session) -> list[Doubt]:
 
 
 def _check_assignments(session: Session) -> Iterator[Doubt]:
+    """Yield doubts about old assignments altered at attestation or in a corrected §."""
     for entry, paragraph_id in list_altered_assignments(session):
         sentence = f"Ett uppdrag ändrades vid justeringen: {entry.actor_name} {entry.sentence}."
         where = (minutes.get_paragraph(session, paragraph_id).case_id, paragraph_id)
@@ -95,6 +97,7 @@ def _check_reports(session: Session) -> Iterator[Doubt]:
 
 
 def _check_matter(matter: Matter) -> Iterator[Doubt]:
+    """Yield doubts about a matter's text-only §§: in effect, awaiting or later."""
     signed = queries.list_signed(matter.session, matter.case_id)
     by_record = {candidate.record_id: candidate for candidate in signed}
     ruled = {
@@ -128,6 +131,7 @@ def _check_matter(matter: Matter) -> Iterator[Doubt]:
 
 
 def _check_paragraph(matter: Matter, effect: Effect, signed: DecisionRecorded) -> Iterator[Doubt]:
+    """Yield doubts about a §'s wording, motions, outcome, corrections and body."""
     session, paragraph_id = matter.session, signed.paragraph_id or 0
     where = (matter.case_id, paragraph_id)
     yield from _check_wording(effect, signed.clauses, *where)
@@ -154,6 +158,7 @@ def _check_paragraph(matter: Matter, effect: Effect, signed: DecisionRecorded) -
 def _check_wording(
     effect: Effect, clauses: Sequence[str], case_id: int, paragraph_id: int | None
 ) -> Iterator[Doubt]:
+    """Yield doubts if the clauses differ from the ruling's, or one person entered it."""
     where = (case_id, paragraph_id, effect.record_id)
     if _without_immediate(clauses) not in _list_wordings(effect.ruling):
         sentence = "Paragrafens att-satser är inte exakt de som hör till det beslut som gäller."
@@ -192,6 +197,7 @@ def _check_awaiting(
 
 
 def _check_later(matter: Matter, signed: DecisionRecorded) -> Iterator[Doubt]:
+    """Yield a doubt if the deciding body's later § did more than take note."""
     session, paragraph_id = matter.session, signed.paragraph_id or 0
     only_takes_note = (
         set(_without_immediate(signed.clauses)) <= _TAKING_NOTE

@@ -42,7 +42,7 @@ def list_deciding(matter: Matter) -> list[minutes.Treatment]:
 def place_on_agenda(
     matter: Matter, *, actor: Actor, meeting_id: int, proposal: AgendaMatter
 ) -> None:
-    """Put a matter on a meeting's agenda, or rewrite its item there.
+    """Put a matter on an agenda; if that body decides it, take it off other agendas.
 
     On the deciding body's agenda it leaves that body's other agendas. Another body only prepares:
     its item proposes the ruling in words, and the matter goes on waiting.
@@ -78,7 +78,7 @@ def place_on_agenda(
 
 
 def call_up_matter(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bool:
-    """Put a waiting matter on an agenda, and tell whether the case was one."""
+    """Put the case's matter on an agenda if it is waiting; return whether it was."""
     matter = find_matter(session, case_id)
     if matter is None or matter.stage is not MatterStage.WAITING:
         return False
@@ -124,7 +124,7 @@ def has_later_ruling(matter: Matter, signed: DecisionRecorded) -> bool:
 
 
 def on_decision_recorded(session: Session, _actor: Actor | None, signed: DecisionRecorded) -> None:
-    """Apply the ruling of a § that has just been attested. Safe to run again.
+    """Apply a newly attested §'s ruling, or leave it for two people to state. Idempotent.
 
     A § that should have a ruling and has none, or one that no longer fits, waits for two people.
     """
@@ -150,10 +150,11 @@ def on_decision_recorded(session: Session, _actor: Actor | None, signed: Decisio
     row = build_signed_ruling(signed, Origin.MINUTES, ruling, signed.clauses)
     apply_ruling(
         matter, None, row, signed, cause=format_citation(signed)
-    )  # nobody does it: the last signature did
+    )  # No actor: the last signature triggered it
 
 
 def _find_obstacle(matter: Matter, ruling: MatterRuling | None) -> DomainError | None:
+    """Return the error that keeps a ruling from being applied, or None."""
     if ruling is None:
         return DomainError("decision.no_verdict")
     try:
@@ -165,6 +166,7 @@ def _find_obstacle(matter: Matter, ruling: MatterRuling | None) -> DomainError |
 
 
 def _is_decisive(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling | None) -> bool:
+    """Tell whether this attested § is the one that decides or postpones the matter."""
     if not (matter.accepts_ruling and matter.is_decided_by(signed.body_id)):
         return False
     if has_later_ruling(matter, signed):
@@ -225,7 +227,10 @@ def build_signed_ruling(
 def apply_ruling(
     matter: Matter, actor: Actor | None, row: SignedRuling, signed: DecisionRecorded, *, cause: str
 ) -> None:
-    """Put a ruling into effect; the only way to an outcome. ``cause`` explains a revision."""
+    """Put a ruling into effect, store it, and delete the §'s unconfirmed statements.
+
+    This is the only way to an outcome. ``cause`` explains a revision.
+    """
     session, ruling = matter.session, MatterRuling.from_json(row.content)
     if ruling is None:
         matter.await_ruling(None)

@@ -83,7 +83,7 @@ class Matter(ABC):
         return ""
 
     def approve_numbers(self, actor: Actor, ruling: MatterRuling, reason: str) -> None:  # noqa: B027
-        """A matter without text fields has no numbers to explain."""
+        """Approve suspect numbers in a ruling's text fields; by default there are none."""
 
     def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:  # noqa: ARG002
         return None
@@ -105,7 +105,10 @@ class Matter(ABC):
         """Handle the matter leaving the deciding body's agenda, so that it waits again."""
 
     def on_signed(self, signed: DecisionRecorded, *, counts: bool) -> None:  # noqa: B027
-        """A § about it is attested. One that ``counts`` gets a ruling, now or from two people."""
+        """Handle an attested § about the matter; ``counts`` if it is the deciding one.
+
+        Such a § gets a ruling, now or from two people.
+        """
 
     @abstractmethod
     def on_adopted(
@@ -144,6 +147,7 @@ class Matter(ABC):
         return effects[0].ruling if effects else None
 
     def find_worded_ruling(self, clauses: Sequence[str]) -> MatterRuling | None:
+        """Find the ruling whose clauses begin these; None if already decided."""
         rulings = [] if self.stage is MatterStage.DECIDED else self.list_worded_rulings()
         return next(
             (
@@ -172,7 +176,7 @@ class Matter(ABC):
 
     @property
     def remedy(self) -> str:
-        """Tell the office what it takes, beyond a new ruling, to put a wrong decision right."""
+        """Advice to the office on correcting a wrong decision, beyond a new ruling."""
         return ""
 
     def list_violations(self) -> list[tuple[str, str]]:

@@ -58,6 +58,7 @@ def describe_obstacle(matter: Matter, signed: DecisionRecorded) -> str:
 def _check_stated_ruling(
     matter: Matter, signed: DecisionRecorded, ruling: MatterRuling | None
 ) -> None:
+    """Refuse a ruling that is invalid, changes nothing, or is for a § that is not open."""
     check_open(matter, signed)
     in_effect = matter.find_ruling_in_effect(signed.record_id)
     if ruling is None:
@@ -100,7 +101,7 @@ def state_ruling(
 def confirm_ruling(
     session: Session, *, actor: Actor, case_id: int, record_id: int, ruling_id: int
 ) -> None:
-    """Confirm the statement that was read, which then takes effect.
+    """Confirm another person's stated ruling, and put it into effect.
 
     Raises:
         DomainError: ``matter.changed``, ``matter.same_person``; as :func:`state_ruling`.

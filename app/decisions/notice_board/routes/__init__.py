@@ -521,7 +521,7 @@ def list_notice_tasks(session: Session, actor: Actor, today: date) -> list[Task]
             ),
         ),
     ]
-    # The members' boards share one task for the same minutes; the first that is due stands.
+    # The members' boards share one task for the same minutes; keep the one due first.
     unique: dict[tuple[str, str], Task] = {}
     for task in sorted(tasks, key=lambda task: task.due or date.max):
         unique.setdefault((task.text, task.href), task)

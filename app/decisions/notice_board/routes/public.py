@@ -200,7 +200,7 @@ def _watch_forever(app: Flask, listening: socket.socket | None, delay: float) ->
 @notices.get("")
 @requires(PUBLIC)
 def index() -> ViewResponse:
-    """Show the notices that are up, and the meetings that the board is summoned to (rule K18)."""
+    """Show current notices and summoned meetings (rule K18), and record the visit."""
     session, today = db.session(), clock.today()
     notices = queries.list_public_notices(session, today)
     links = _map_published_links(session, [notice.id for notice in notices])
@@ -283,7 +283,7 @@ def accessibility() -> ViewResponse:
 
 def _build_notice_context(posting: queries.NoticeRow) -> dict[str, Any]:
     return {
-        "id": posting.id,  # what the watch looks for (rule K20)
+        "id": posting.id,  # The monitoring probe looks for this id (rule K20)
         "title": posting.title,
         "lead": describe_announcement(posting),
         "immediate": posting.immediate,

@@ -62,7 +62,7 @@ def _lock_posting(session: Session, meeting_id: int, posting_id: int) -> Posting
 
 
 def announce_minutes(session: Session, actor: Actor | None, minutes: AttestedMinutes) -> None:
-    """Post the notice on every digital board on the day of the last signature (rule K19).
+    """Post the notice on each digital board, and e-mail the registrars (rules K19, F7).
 
     Each member's registrar is asked to post it too (rule F7). The system does both by itself,
     whoever it was that signed last. A § attested at once has a notice of its own, which does not
@@ -186,9 +186,10 @@ def register_postings(
     posted_on: date,
     paragraph_id: int | None = None,
 ) -> list[Posting]:
-    """Register the same day on several boards, all or none; raises as ``register_posting``.
+    """Register a posting day on several boards with proofs, and advance the meeting.
 
-    The proofs are made last, since the last day to appeal depends on every board.
+    All or none; raises as ``register_posting``. The proofs are made last, since the last day to
+    appeal depends on every board.
     """
     agenda_queries.lock_meeting(session, meeting_id)
     minutes = get_attested_minutes(session, meeting_id, paragraph_id)
@@ -294,6 +295,7 @@ def find_last_day_to_appeal(session: Session, record_id: int) -> date | None:
 
 
 def _check_posting_day(minutes: AttestedMinutes, board: NoticeBoard, posted_on: date) -> None:
+    """Refuse a day before attestation, in the future, or not today on a digital board."""
     if posted_on < minutes.attested_on:
         day = minutes.attested_on.isoformat()
         raise DomainError("posting.before_attestation", field="posted_on", day=day)
@@ -326,6 +328,7 @@ def _add_posting(
     *,
     is_repost: bool = False,
 ) -> Posting:
+    """Create and log a posting with its dates, without its proof."""
     period = domain.compute_period(posted_on)
     posting = Posting(
         notice_board=board,
@@ -356,6 +359,7 @@ def _add_posting(
 def _advance_if_fully_posted(
     session: Session, actor: Actor | None, minutes: AttestedMinutes
 ) -> None:
+    """Move an attested meeting to POSTED once every required board has its notice."""
     session.flush()
     meeting = agenda_queries.get_meeting(session, minutes.meeting_id)
     postings = queries.list_postings_about(session, minutes.meeting_id)
@@ -464,7 +468,7 @@ def _vouch(session: Session, actor: Actor | None, posting: Posting, pauses: Paus
 
 
 def take_down_due_notices(session: Session) -> None:
-    """Take down the digital notices whose appeal period is over, from midnight on (rule K20).
+    """Take down expired digital notices (K20), make proofs, and finish their meetings.
 
     One that may not have been displayed waits until somebody has answered; nothing is done right
     after a clock jump.
@@ -501,7 +505,7 @@ def register_taken_down(
     posting_id: int,
     taken_down_on: date,
 ) -> None:
-    """Register that somebody has taken the notice down from a physical board (rule K19).
+    """Register a physical notice as down (K19), make its proof, maybe finish the meeting.
 
     Raises:
         DomainError: on ``taken_down_on``; ``posting.is_digital``, ``posting.already_down``.

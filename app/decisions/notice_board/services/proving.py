@@ -328,17 +328,17 @@ class Window:
 
     @property
     def read_at(self) -> datetime | None:
-        """When somebody last got the page with its notices."""
+        """When the board was last served to a visitor with its notices, or None."""
         at = self._read_slot(0)
         return None if at and at > clock.now() else at  # the clock was ahead then
 
     def read(self) -> None:
-        """Remember that somebody got the page now."""
+        """Record that the board was served to a visitor just now."""
         self._moments[0] = clock.now().timestamp()
 
     @property
     def out_of_reach_since(self) -> datetime | None:
-        """Since when the public address has not shown the notices, to us or to anybody."""
+        """When probes began to fail; None if they work or a visitor has seen it since."""
         since, read_at = self._read_slot(1), self.read_at
         return None if since and read_at and read_at >= since else since
 
@@ -376,7 +376,7 @@ def check_board(state: Window, listening: socket.socket | None = None) -> None:
 
 
 def record_seen(session: Session, *, at: datetime) -> None:
-    """Note that the board was seen: the last span grows, or a new one begins after a break."""
+    """Extend the latest monitoring span, at most every four minutes, or start a new one."""
     last_watch = queries.lock_latest_watch(session, at)
     if last_watch is None or at - last_watch.last_seen_at > MAX_GAP_IN_SPAN:
         session.add(BoardWatch(first_seen_at=at, last_seen_at=at, longest_pause=0))

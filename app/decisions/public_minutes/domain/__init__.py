@@ -105,7 +105,7 @@ class Passage:
 
     @property
     def place(self) -> int | None:
-        """Return the index of the §; None on the front page."""
+        """The index of the passage's §; None on the front page."""
         head, _, rest = self.path.partition(".")
         return int(rest.split(".", 1)[0]) if head == "paragrafer" else None
 
@@ -390,7 +390,7 @@ class Formality(NamedTuple):
 
 
 def list_substantive_clauses(paragraph: Mapping[str, Any], formality: Formality) -> list[str]:
-    """Return the att-satser of a published §, unless it only keeps the meeting going."""
+    """Return a §'s att-satser; none if it is procedural or only takes note."""
     clauses = [
         clause["text"] if isinstance(clause, Mapping) else clause for clause in paragraph["beslut"]
     ]

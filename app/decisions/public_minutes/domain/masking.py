@@ -93,7 +93,7 @@ def _iter_pattern_findings(snapshot: Mapping[str, Any]) -> Iterator[SecrecyFindi
 
 
 def find_names(snapshot: Mapping[str, Any], names: Iterable[MarkedName]) -> list[SecrecyFinding]:
-    """Return each mention of a marked case's name; its own §§ are judged whole (rule O3)."""
+    """Find the mentions of marked cases' names outside those cases' own §§ (rule O3)."""
     by_key = {}
     for marked in names:
         pattern = compile_names([marked.name])
@@ -180,7 +180,7 @@ def _iter_confidential_findings(
 def _build_confidential_finding(
     path: str, place: str, grounds: Sequence[str], provisions: Sequence[str]
 ) -> SecrecyFinding:
-    # A new ground asks again: it is part of what the decision was about.
+    # The grounds are part of the key, so a new ground needs a new decision.
     digest = hashlib.sha256("\n".join(grounds).encode()).hexdigest()[:12]
     return SecrecyFinding(
         f"{Kind.CONFIDENTIALITY}:{path}:{digest}",
@@ -233,7 +233,7 @@ def list_undecided(
 def check_verdict(
     finding: SecrecyFinding, verdict: Verdict, *, reason: str = "", provision: str = ""
 ) -> None:
-    """Refuse a decision that the rules do not allow (rules GDPR, O3).
+    """Require a reason or provision as needed, and no leak in them (rules GDPR, O3).
 
     Raises:
         DomainError: on ``reason`` or ``provision`` when one is missing or holds what must not be
@@ -269,7 +269,7 @@ def check_no_leak(masked_text: str, **words: str) -> None:
 def find_occurrences(
     snapshot: Mapping[str, Any], *, place: int | None, part: str, text: str
 ) -> list[Passage]:
-    """Find every occurrence of a text in a § or on the front page.
+    """Find every occurrence of a text in a § or on the front page; raise if none.
 
     ``part`` is a field of it, or nothing for all of them.
 
@@ -288,7 +288,8 @@ def find_occurrences(
 def _search_passages(
     snapshot: Mapping[str, Any], place: int | None, part: str, text: str
 ) -> list[Passage]:
-    pattern = r"\s+".join(map(re.escape, text.split()))  # nobody sees which space is hard
+    # Any whitespace matches, including non-breaking spaces
+    pattern = r"\s+".join(map(re.escape, text.split()))
     return [
         Passage(path, *hit.span())
         for path, whole in domain.iter_texts(snapshot)
@@ -366,7 +367,7 @@ def _shift_style(masks: Sequence[tuple[int, int, str]], style: Data) -> Data:
     if "lank" in style and any(
         style["fran"] < end and start < style["till"] for start, end, _ in masks
     ):
-        style = {**style, "lank": ""}  # its address may tell what its words did
+        style = {**style, "lank": ""}  # The URL may reveal the masked text
     return {**style, "fran": shift(style["fran"]), "till": shift(style["till"])}
 
 

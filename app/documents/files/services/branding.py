@@ -60,6 +60,7 @@ def read_active_template(rows: AssetRows, kind: DocumentKind) -> bytes:
 def read_branded_template(
     rows: AssetRows, kind: DocumentKind, context: Mapping[str, Value]
 ) -> bytes:
+    """Return the active template with the office's logotype and letterhead applied."""
     association = context.get("forbund")
     name = str(association.get("namn") or "") if isinstance(association, Mapping) else ""
     return letterhead.apply_branding(
@@ -74,7 +75,7 @@ def _load_branding(rows: AssetRows, association_name: str) -> letterhead.Brandin
 
 
 def upload_branding(session: Session, *, actor: Actor, files: Mapping[str, Upload]) -> None:
-    """Use a logotype, a letterhead or both in the documents rendered from now on.
+    """Clean, validate and store a logotype, a letterhead or both, for future documents.
 
     Raises:
         DomainError: on ``logotype`` or ``letterhead``, with why the file cannot be used.
@@ -148,6 +149,7 @@ def _template_label(kind: DocumentKind) -> str:
 
 
 def _validate_with_branding(kind: DocumentKind, docx: bytes, branding: letterhead.Branding) -> None:
+    """Raise UnusableFileError if the template has errors once the branding is applied."""
     if faults := list_template_errors(
         kind, letterhead.apply_branding(docx, read_delivered_template(kind), branding)
     ):
@@ -179,6 +181,7 @@ def _store_upload(
     media_type: str,
     metadata: Mapping[str, Any] | None = None,
 ) -> None:
+    """Store the file, make it the current stationery of that name, and audit it."""
     version = store(
         session,
         actor=actor,

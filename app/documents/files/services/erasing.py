@@ -16,7 +16,10 @@ from app.kernel.database.storage import get_storage
 
 
 def blank_file(session: Session, act: Erasure, version: FileVersion) -> None:
-    """Replace a version's content and filename with the erasure placeholder."""
+    """Replace a version's content and name with the placeholder; blank its log entries.
+
+    The document's title is erased too, once all its versions are.
+    """
     names = {"filename": domain.ERASED_FILENAME, "media_type": domain.TXT}
     _replace_content(session, act, version, domain.ERASED_CONTENT, **names)
     if all(other.is_erased for other in queries.list_versions(session, version.document_id)):
@@ -41,6 +44,7 @@ def redact_document(
 def _replace_content(
     session: Session, act: Erasure, version: FileVersion, content: bytes, **values: Any
 ) -> None:
+    """Overwrite a version's file, queue the old one for removal, and blank its log."""
     erasure.release_file(session, version.sha256)
     sha256 = get_storage().put(content)
     erasure.overwrite(session, act, version, sha256=sha256, size=len(content), **values)

@@ -28,7 +28,9 @@ def store_applicant_upload(
     media_type: str,
     content: bytes,
 ) -> FileVersion:
-    """Store a file for an application or a payment request, within the login's limits.
+    """Store an application's or payment request's file; enforce quotas unless office.
+
+    The file is queued for removal if the transaction rolls back.
 
     Raises:
         DomainError: on ``file``: ``documents.over_quota``, ``documents.too_many_uploads``.
@@ -49,6 +51,7 @@ def store_applicant_upload(
 
 
 def _check_limits(session: Session, actor: Actor, size: int) -> None:
+    """Raise DomainError if an upload would exceed the yearly quota or the daily count."""
     now = clock.now()
     uploads = queries.list_uploads(session, actor.user_id, _UPLOAD_KINDS, since=now - QUOTA_PERIOD)
     if sum(upload_size for _, upload_size in uploads) + size > QUOTA_MEGABYTES * 1024 * 1024:

@@ -41,9 +41,9 @@ def copy_template_to_folder(kind: DocumentKind) -> Path:
 
 
 def read_changed_template(checkout: Path, kind: DocumentKind) -> bytes | None:
-    """Return a checkout's template if the office has changed it.
+    """Return a checkout's template, or None if it is missing or as Klubba delivered it.
 
-    One that is as some version delivered it gives None, since it would shadow today's.
+    A template that an earlier version delivered would shadow the current one.
     """
     path = checkout / "docs_templates" / kind.template
     if not path.exists():

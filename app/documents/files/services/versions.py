@@ -33,7 +33,7 @@ def store(
     data: Mapping[str, Any] | None = None,
     after: FileVersion | None = None,
 ) -> FileVersion:
-    """Store the bytes as the next version of ``after``'s document, or as a new document.
+    """Store and audit a file as the next version after ``after``, or as a new document.
 
     An open file is streamed. ``data`` is the context that a generated document was rendered from.
     The bytes reach the disk before the row can be committed, so no row ever refers to a missing

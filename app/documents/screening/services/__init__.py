@@ -21,7 +21,7 @@ def approve_findings(
     reason: str,
     is_false_positive: bool = False,
 ) -> None:
-    """Approve the findings that are not yet approved; without a reason, nothing is approved.
+    """Approve and audit each unapproved finding; do nothing if ``reason`` is blank.
 
     Approvals are stored, so the user is not asked again. Set ``is_false_positive`` when the reason
     says that the finding is not what it looks like.

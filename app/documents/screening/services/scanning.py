@@ -42,7 +42,10 @@ _TEXT_PARTS = re.compile(
 
 
 def scan_file(content: bytes, media_type: str) -> list[FileFinding]:
-    """Return, without duplicates, the findings that need approval before the file is sent."""
+    """Return a file's distinct sensitive findings; none for a type without a scanner.
+
+    A file that cannot be parsed gives an UNREAD finding.
+    """
     reader = _SCANNERS.get(media_type)
     try:
         return list(dict.fromkeys(reader(content))) if reader else []
@@ -51,7 +54,7 @@ def scan_file(content: bytes, media_type: str) -> list[FileFinding]:
 
 
 def scan_stored_file(sha256: str, media_type: str, name: str) -> list[SensitiveFinding]:
-    """Scan a file now, for an act that cannot wait for the worker."""
+    """Scan a stored file at once instead of in the worker, without saving the result."""
     rows = scan_file(get_storage().get(sha256), media_type)
     return [queries.to_file_finding(sha256, name, *row) for row in rows]
 
@@ -62,6 +65,7 @@ def _scan_text(text: str, place: str = "") -> Iterator[FileFinding]:
 
 
 def _scan_pdf(content: bytes) -> Iterator[FileFinding]:
+    """Yield a PDF's hidden layers, comments and personnummer, and any unread pages."""
     with pikepdf.open(BytesIO(content)) as pdf:
         for name in list_hidden_layers(pdf):
             yield SensitiveKind.HIDDEN, "", f"lagret {name}"
@@ -104,6 +108,7 @@ def _read_styles(archive: zipfile.ZipFile) -> Styles:
 
 
 def _scan_xml_part(name: str, root: etree._Element) -> Iterator[FileFinding]:
+    """Yield a part's comments, tracked changes, hidden content and personnummer."""
     elements = list(root.iter("*"))
     tags = [etree.QName(element).localname for element in elements]
     if count := sum(tag in _COMMENT_TAGS for tag in tags):
@@ -157,7 +162,7 @@ _MAX_AGE = timedelta(days=60)  # older files have already been sent
 
 
 def scan_next_file() -> bool:
-    """Scan the newest upload that has not been scanned; False if there is none."""
+    """Scan the newest recent unscanned annex and save the result; False if none."""
     with db.new_session(read_only=True) as session:
         file = queries.find_unscanned_file(session, _SCANNERS, since=clock.now() - _MAX_AGE)
         if file is None:

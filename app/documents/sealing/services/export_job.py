@@ -55,7 +55,7 @@ def _run_export(lease: Lease) -> None:
 
 
 def _load_key(name: str) -> SealKey:
-    """Load the seal key. A missing or expired key is a server problem, so the job is retried."""
+    """Load or issue the seal key; raise any fault as a server problem, so the job waits."""
     try:
         return get_seal_key(name)
     except DomainError as error:
@@ -75,7 +75,7 @@ def _seal_and_verify(content: bytes, key: SealKey) -> bytes:
 
 
 def _finish(lease: Lease, content: bytes, sealed_by: str, unprintable: str) -> None:
-    """Store the PDF in the transaction that sets the state to DONE."""
+    """Store the PDF, mark the export DONE and audit any seal, in one transaction."""
     with export_queue.locked(lease) as (session, export):
         source = export.source
         stored = files.store(

@@ -46,7 +46,7 @@ class SealKey:
 
     @property
     def expires_at(self) -> datetime:
-        """In UTC."""
+        """When the certificate expires, in UTC."""
         return self.certificate.not_valid_after_utc
 
 
@@ -211,7 +211,9 @@ def get_holder(certificate: x509.Certificate) -> str:
 
 
 def get_seal_key(name: str) -> SealKey:
-    """Return the configured key, or a self-issued one for the association called ``name``.
+    """Return the configured key, or else a self-issued one, creating or renewing it.
+
+    ``name`` is the association's name, for a self-issued certificate.
 
     Raises:
         DomainError: ``sealing.no_key`` in production without a key, ``sealing.key_unreadable``
@@ -252,6 +254,7 @@ def get_expected_holder() -> str:
 
 
 def _self_issued_key(name: str) -> SealKey:
+    """Load or create the self-issued key if allowed, and share its CA through the bucket."""
     config = settings()
     if config.production and not config.seal.self_made:
         raise DomainError("sealing.no_key")
@@ -265,7 +268,7 @@ def _self_issued_key(name: str) -> SealKey:
 
 
 def has_other_authority() -> bool:
-    """Say whether this node lacks the self-issued CA that the nodes of its bucket seal with.
+    """Return whether the S3 bucket names a self-issued CA that this node does not have.
 
     It would otherwise make one of its own, and the nodes would reject each other's seals.
     """

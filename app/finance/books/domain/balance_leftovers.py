@@ -28,7 +28,11 @@ _MAX_TERMS, _MAX_COLUMNS = 4, 8  # every choice of columns and signs is tried
 
 @dataclass(slots=True)
 class Leftovers:
-    """``passed_over`` has every row with an amount; ``unread`` those that are no sums."""
+    """The content of a sheet that is not accounts.
+
+    ``passed_over`` has every skipped row with an amount. ``unread`` has the rows and columns to
+    warn about, since they cannot be derived from the accounts.
+    """
 
     passed_over: list[str] = field(default_factory=list)
     headings: list[str] = field(default_factory=list)
@@ -135,6 +139,7 @@ def _list_used_column_indexes(columns: Columns, parsed: ParsedFile) -> set[int |
 def _describe_unused_columns(
     entries: Sequence[Entry], sums: Collection[Entry], parsed: ParsedFile
 ) -> Iterator[str]:
+    """Yield a warning per unread column with text, or amounts that cannot be derived."""
     columns = entries[0].columns
     used_indexes = _list_used_column_indexes(columns, parsed)
     unused_cells_by_column: dict[int, list[tuple[Entry, str]]] = {}

@@ -36,7 +36,7 @@ _MAX_SUSPECTS = 20  # sums that are tried as accounts, one at a time
 
 
 def _is_sum_row(entry: Entry, above: Sequence[Entry], below: Sequence[Entry]) -> bool:
-    """Return whether a row equals the sum of adjacent rows or the result of all the others."""
+    """Return whether a row is all zero, or sums adjacent rows or one side of the books."""
     runs = (accumulate(row.closing for row in rows) for rows in (reversed(above), below))
     totals = sum_by_key((is_balance_account(row.account), row.closing) for row in (*above, *below))
     if not entry.closing and not entry.opening and not entry.last:
@@ -147,6 +147,7 @@ def _choose_sum_rows(
 def _parse_without_sum_rows(
     empty_file: ParsedFile, sheets: Sequence[Sheet], sums: set[Entry]
 ) -> ParsedFile:
+    """Return a copy of the file filled from all rows but ``sums``, with signs corrected."""
     parsed = deepcopy(empty_file)
     _fill_balances(
         parsed, [entry for sheet in sheets for entry in sheet.entries if entry not in sums]
@@ -200,7 +201,7 @@ def _find_dates(text: str) -> Iterator[date]:
 
 
 def _fill_balances(parsed: ParsedFile, entries: list[Entry]) -> None:
-    """Add the entries' amounts and names to the parsed file."""
+    """Add the entries' amounts, names and objects to the file; reject duplicate rows."""
     current_year, previous_year = parsed.years.setdefault(0, Balances()), Balances()
     first_rows: dict[tuple[str, str], int] = {}
     object_totals = sum_by_key(
@@ -234,7 +235,7 @@ def _fill_balances(parsed: ParsedFile, entries: list[Entry]) -> None:
                 parsed.names[key] = name
     current_year.opening = {account: ore for account, ore in current_year.opening.items() if ore}
     if not all(map(is_balance_account, current_year.opening)):
-        current_year.opening = {}  # of a month within the year
+        current_year.opening = {}  # These open a month within the year, not the year.
     parsed.accounts = len(object_totals)
     if previous_year.amounts and is_year_end(parsed.covers_to_on or date.max):
         parsed.years[-1] = previous_year

@@ -45,7 +45,7 @@ _CREDIT = re.compile(r"\((.+)\)(?: ?kr)?|(.*\d) ?(?:-|k|cr)(?: ?kr)?")
 _COMPUTED = re.compile(r"-?\d{1,13}(?:[.,]\d{4,}|(?:[.,]\d+)?e[-+]?\d\d?)", re.ASCII)
 _THOUSANDS_GROUPS = re.compile(
     r"(?<![\d.,])\d{1,3}(?:[ .,']\d{3})+(?=[.,]\d{4})"
-)  # of thousands, before such decimals
+)  # Digits grouped by thousands, followed by four or more decimals.
 
 
 def _normalize_heading(cell: str) -> str:
@@ -62,6 +62,7 @@ class Columns:
     apart: Sequence[int]  # columns that split an account over several rows
     opening: dict[int, int]
     closing: dict[int, int]
+    # The previous year's amount.
     last: dict[int, int]
     headings: Sequence[str]
 
@@ -154,19 +155,24 @@ def parse_amount(cell: str) -> int:
 
 @dataclass(frozen=True, slots=True)
 class Entry:
+    """A row with an account number, which may turn out to be a sum. Amounts are in öre."""
+
     row: int
     account: str
     name: str
     object: str
+    # The row's cells in the columns that split an account, joined by "|".
     apart: str
     opening: int
     closing: int
+    # The previous year's amount.
     last: int
     cells: Sequence[str] = field(compare=False)
     columns: Columns = field(compare=False)
 
 
 def _parse_account_row(row_number: int, row: Sequence[str], columns: Columns) -> Entry | None:
+    """Parse a row; None without an account number, DomainError if it is malformed."""
     match = _ACCOUNT.fullmatch(cleaning.fold_for_search(get_cell(row, columns.account)))
     if match is None:
         return None
@@ -224,6 +230,7 @@ def read_sheet(rows: Rows) -> Sheet | None:
 
 
 def _classify_rows(rows: Rows, original_rows: Rows) -> Sheet | None:
+    """Sort rows into headings, accounts and other rows; None if no headings are found."""
     sheet, columns, previous_row = Sheet(), None, list[str]()
     for number, row in enumerate(rows, start=1):
         if columns and (entry := _parse_account_row(number, row, columns)):

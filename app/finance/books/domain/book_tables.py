@@ -62,7 +62,7 @@ def build_statement_tables(
 
     def build_section_rows(*sections: StatementSection) -> Iterator[Row]:
         for section in sections:
-            # As the resultaträkning has them, so that the column adds up to the result.
+            # Use the income statement's signs, so that the column adds up to the result.
             sign = 1 if section.is_balance else -section.sign
             line_rows = [
                 Row(
@@ -167,7 +167,7 @@ def build_posts_table(year: BookOutcome) -> Table:
     return Table("posts", "Konton", ("Konto", "Objekt", "Rad", "Insats", "Saldo"), tuple(rows))
 
 
-_AccountLineKey = tuple[str, str]  # an account, and the key of a line that it stands on
+_AccountLineKey = tuple[str, str]  # An account and the key of a line that it is placed on.
 
 
 def _sum_booked_ore(outcome: BookOutcome | None) -> Counter[_AccountLineKey]:

@@ -137,7 +137,7 @@ _CHART_HINTS_BY_NAME = (
     (r"bidrag", "39", "35"),
     (r"moms", "165", "167"),
 )
-# The same by balances, for accounts without names: the group, the sign, and the chart's vote.
+# Hints by balance, for unnamed accounts: (prefix, sign) -> 1 for Kommun-Bas, -1 for BAS.
 _CHART_HINTS_BY_BALANCE = {
     ("39", -1): -1,
     ("83", -1): -1,
@@ -173,7 +173,7 @@ def _vote_for_kommun_bas(parsed: ParsedFile, account: str) -> int:
 
 
 def _get_latest_balance(parsed: ParsedFile, account: str) -> int:
-    """Return the latest amount that a file has on an account."""
+    """Return an account's latest non-zero amount in any year of the file, or 0."""
     for _, year in sorted(parsed.years.items(), reverse=True):
         for amounts in (year.closing, year.results, year.opening):
             if ore := amounts.get(account):
@@ -312,6 +312,7 @@ def _list_section_lines(
 
 
 def _find_line_by_own_or_member_name(name: str, candidates: list[BookLine]) -> str | None:
+    """Return the key of the only line that matches by its own name or its member's."""
     name = name.replace("strukturella", "strukturövergripande")  # bookkeepers write either
     matching_keys = [
         line.key for line in candidates if line.name.lower() == name
@@ -343,7 +344,7 @@ def _word_stems(name: str) -> set[str]:
 
 
 def is_direction_in_name(parsed: ParsedFile, key: str) -> bool:
-    """Return whether the name of a cost in the books says individinriktad or strukturell."""
+    """Return whether a key's name, or its accounts', says individ or struktur."""
     accounts = [
         key,
         *(account for year in parsed.years.values() for account in year.parts.get(key, ())),

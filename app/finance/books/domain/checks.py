@@ -13,7 +13,7 @@ from app.finance.books.domain.parsed import Balances, ParsedFile, is_balance_acc
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 
-FIRST_YEAR = 2004  # of the law that the associations are founded on
+FIRST_YEAR = 2004  # The year of the law that the associations are founded on.
 _FINANCIAL_ITEMS_DIVISOR = 10  # interest and the like are never more than a tenth of the income
 _MIN_PLAUSIBLE_ORE = 50_000_00  # no association has a year that small, and few have one of 50 mkr
 _CLOSED_BY_MONTH = 4  # the årsredovisning is due on 1 April
@@ -50,6 +50,7 @@ def classify_balance(year: Balances) -> YearBalance:
 
 
 def _find_balance_error(year: Balances) -> DomainError | None:
+    """Return an error if a year is empty, lacks half of its accounts or is unbalanced."""
     opening, closing, results = year.sums
     difference = format_kronor(abs(closing + results - opening))
     if not year.amounts:
@@ -91,6 +92,7 @@ def validate_file(parsed: ParsedFile) -> ParsedFile:
 
 
 def _build_remarks(current_year: Balances, previous_year: Balances | None) -> Iterator[str]:
+    """Yield remarks on missing results, an unmoved result and an unusable prior year."""
     if all(map(is_balance_account, current_year.amounts)):
         yield "Filen har varken intäkter eller kostnader. Kontrollera att den är fullständig."
     if classify_balance(current_year) is YearBalance.UNMOVED:
@@ -206,7 +208,7 @@ def require_valid_end_date(year: Balances, day: date, today: date) -> None:
 
 
 def require_consistent_key_figures(figures: KeyFigures) -> None:
-    """Reject hand-entered key figures that are inconsistent.
+    """Reject key figures that contradict each other or seem to be typed in thousands.
 
     Printed reports often have a wrong sign.
     """

@@ -172,8 +172,8 @@ _DETAIL_LINES = tuple(
     for section, names in _DETAILS.items()
     for key, name in names.items()
 )
-# What the notes, the cash flow and the balanskravsutredning must know and no total can tell.
-# Books that were placed before these lines existed may hold such amounts on other lines.
+# Lines that the notes, the cash flow and the balanskravsutredning need apart from the totals. Books
+# that were placed before these lines existed may hold such amounts on other lines.
 DETAIL_KEYS = frozenset({StatementSection.PLACEMENTS.value, *(line.key for line in _DETAIL_LINES)})
 UNBUDGETED_KEYS = DETAIL_KEYS - {FINANCIAL_AUDIT}
 

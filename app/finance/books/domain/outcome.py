@@ -78,11 +78,12 @@ class AccountPost(NamedTuple):
     name: str
     line: BookLine
     ore: int
-    activity: Activity | None = None  # that its object or account is placed on
+    activity: Activity | None = None  # The activity that its object or account is placed on.
     object_name: str = ""
 
     @property
     def purpose(self) -> Activity | None:
+        """The activity that the amount is a cost of; None for anything but costs."""
         return find_purpose(self.line, self.activity)
 
     @property

@@ -63,15 +63,16 @@ class ParsedFile:
     covers_to_on: date | None = None  # the last day of the balances, where the file says so
     last_voucher_on: date | None = None
     vouchers: int = 0
-    checksum: int | None = None  # that the file states, and that was found right
-    accounts: int = 0  # in its chart, with a balance or not
+    checksum: int | None = None  # Set only if the file states one and it is correct.
+    accounts: int = 0  # The number of accounts in its chart, with or without a balance.
     names: dict[str, str] = field(default_factory=dict)  # of accounts and objects, by key
     dimensions: dict[str, str] = field(default_factory=dict)
     years: dict[int, Balances] = field(default_factory=dict)
     skipped: dict[str, int] = field(default_factory=dict)  # kinds of records, and how many
     passed_over: list[str] = field(default_factory=list)  # rows of a list, with their amounts
     headings: list[str] = field(default_factory=list)  # a list's titles and headings of groups
-    unread: list[str] = field(default_factory=list)  # what is neither used nor a sum
+    # Warnings about content that is neither used nor a sum.
+    unread: list[str] = field(default_factory=list)
     remarks: list[str] = field(default_factory=list)
 
     def list_keys_to_place(self, index: int = 0, dimension: str = "") -> list[str]:

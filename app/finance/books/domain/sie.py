@@ -73,8 +73,8 @@ class _Record:
     label: str
     fields: list[str]  # an object list is one empty field
     objects: list[str]  # dimension, object, dimension, object …
-    quoted: int  # the place of the first field in quotation marks
-    summed: str  # what the checksum counts of it
+    quoted: int  # The index of the first quoted field, or -1.
+    summed: str  # The record's text as it enters the checksum.
 
     def get_field(self, position: int) -> str:
         """Return the stripped field at a position, or "" if there is none."""
@@ -185,7 +185,8 @@ class _Reader:
         self.chart: set[str] = set()
         self.skipped: Counter[str] = Counter()
         self.parts: defaultdict[tuple[str, int], _Parts] = defaultdict(lambda: defaultdict(Counter))
-        self.booked: Counter[str] = Counter()  # by this year's vouchers
+        # Öre by account, summed from this year's vouchers.
+        self.booked: Counter[str] = Counter()
         self.voucher_year = 0
         self.in_voucher = False
         self.summed: list[str] | None = None  # from the first #KSUMMA to the second
@@ -199,6 +200,7 @@ class _Reader:
         }
 
     def read_line(self, row: int, line: str) -> None:
+        """Read one line: track voucher braces and the checksum, and dispatch its record."""
         if line[:1] in ("{", "}"):
             self.in_voucher, line = line[0] == "{", line[1:].lstrip()
         if not line.startswith("#"):
@@ -216,6 +218,7 @@ class _Reader:
             self.in_voucher = False
 
     def read_header_record(self, record: _Record) -> None:
+        """Read file metadata, count unknown labels, and reject a second appended file."""
         parsed = self.parsed
         match record.label:
             case "#FLAGGA" if any(year.closing for year in self.years.values()):
@@ -272,6 +275,7 @@ class _Reader:
             ] += record.get_ore(account_position + 2)
 
     def read_voucher_record(self, record: _Record) -> None:
+        """Count a #VER record, note which year it is in and track the latest date."""
         self.parsed.vouchers += 1
         day, current_year = record.get_date(2), self.years.get(0, Balances())
         is_before_year = bool(day and current_year.starts_on and day < current_year.starts_on)
@@ -281,6 +285,7 @@ class _Reader:
             self.parsed.last_voucher_on = max(day, self.parsed.last_voucher_on or day)
 
     def read_transaction_record(self, record: _Record) -> None:
+        """Add a #TRANS amount to its objects and, for this year, to its account's total."""
         ore = record.get_ore(
             1 if record.get_field(1) else 2
         )  # a few programs leave out an empty object list
@@ -356,6 +361,7 @@ class _Reader:
             yield {key: amounts for key, amounts in amounts_by_object.items() if amounts}
 
     def _build_remarks(self) -> Iterator[str]:
+        """Yield remarks on corrupt letters and on object amounts that may be incomplete."""
         if self.destroyed:
             yield "Bokstäverna å, ä och ö är felkodade i filen. Beloppen påverkas inte."
         results = self.years[0].results

@@ -79,7 +79,7 @@ class Equity:
 
     plan: BudgetPlan
     opening: int
-    expected: bool  # by last year's forecast, since its books are not whole
+    expected: bool  # ``opening`` is last year's forecast, as that year is not fully booked.
 
     @property
     def _closing_by_year(self) -> dict[int, int]:

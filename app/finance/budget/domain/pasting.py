@@ -27,7 +27,7 @@ _NON_BUDGET_HEADING = re.compile(
     "(?i)utfall|prognos|bokslut"
 )  # a heading over columns that are not budget
 _UNITS = {"tkr": r"\b(?:tkr|ksek|tsek|tusental?)\b", "mkr": r"\b(?:mn?kr|msek|miljoner)\b"}
-_ROUNDING_DIVISOR = 500  # a sum of rounded rows may differ by this part of itself
+_ROUNDING_DIVISOR = 500  # A sum of rounded rows may be off by 1/500 of itself.
 _MAX_LINES = 2 * MAX_ROWS  # with headings and sums
 _MAX_TERMS = 8  # of a result: every choice of signs is tried
 _MIN_PLAUSIBLE_ORE = 50_000_00  # a table whose largest amount is less is hardly in kronor
@@ -39,7 +39,8 @@ _HEADING = re.compile("intäkt|inkomst|kostnad|utgift|insatser|finansiell")
 _INCOME = re.compile("intäkt|inkomst")
 _COST = re.compile("kostnad|utgift")
 _GROUP = re.compile(f"{_HEADING.pattern}|^adm|^kansli|^medlem|^kommuner|^verksamhet|^projekt$")
-_HALF_OR_FOURTH = re.compile("stat|försäkringskass|region|landsting")  # by law the sum of others
+# By law, these shares equal the sum of other members' shares.
+_HALF_OR_FOURTH = re.compile("stat|försäkringskass|region|landsting")
 _EMPTY_AMOUNT = re.compile(r"[-–−]?\s*(?:kr)?")
 _TRAILING_MINUS = re.compile(r"^(\d[\d\s.,]*(?<=\d)) ?[-–−]$")  # as accounting programs print it
 _LETTER = re.compile(r"[^\W\d]")
@@ -87,7 +88,7 @@ class PastedRow:
     under: str  # the nearest heading
     amounts: dict[int, int]  # öre by which of the three years
     odd: bool = False
-    unsure: bool = False  # called a result or equity, but no sum: a person places or empties it
+    unsure: bool = False  # Labelled as result or equity but not a sum; the user must decide.
 
     @property
     def negative(self) -> bool:
@@ -147,9 +148,11 @@ class _Table:
     passed_over: list[str] = field(default_factory=list)
     headings: list[str] = field(default_factory=list)
     unread_rows: list[str] = field(default_factory=list)
-    spare: dict[tuple[int, str], list[str]] = field(default_factory=dict)  # by place and heading
+    # Unused cells, by column index and heading.
+    spare: dict[tuple[int, str], list[str]] = field(default_factory=dict)
 
     def read_row(self, row_number: int, cells: Sequence[str]) -> None:
+        """Classify one pasted row as header, amounts, heading or unread, and store it."""
         label_column = next(
             (column for column, cell in enumerate(cells) if _LETTER.search(cell)), len(cells)
         )
@@ -173,6 +176,7 @@ class _Table:
             self.under = label
 
     def _read_header(self, cells: Sequence[str], years: Mapping[int, int]) -> None:
+        """Map the budget's years to columns; raise if the budget year is missing."""
         if self.year not in years:
             raise DomainError("budget.paste_years", field="pasted", year=self.year)
         self.header = cells
@@ -193,6 +197,7 @@ class _Table:
         return not unread.mentions_amount(cells) and not (texts[1:] and any(self.blocks))
 
     def _read_amounts(self, cells: Sequence[str], label_column: int) -> None:
+        """Add a labelled row, or end the block if it is a sum; note unused cells."""
         label = fold_name(cells[label_column])
         row = PastedRow(
             cells[label_column],
@@ -230,6 +235,7 @@ class _Table:
         self.unread_rows.append(unread.describe_row(row_number, cells))
 
     def _end_block(self, total: PastedRow) -> None:
+        """Record a sum row and start a new block; costs follow a sum of incomes."""
         self.blocks.append([])
         self.sums.append(total)
         self.under = (
@@ -319,6 +325,7 @@ def _detect_unit(rows: Sequence[Sequence[str]]) -> str:
 def _parse_row_amounts(
     cells: Sequence[str], label_column: int, columns: Mapping[int, int], unit: str
 ) -> dict[int, int]:
+    """Parse a row to öre by year offset; without a header, at most three columns."""
     label, amount_columns = cells[label_column], range(label_column + 1, len(cells))
     if not columns and _has_amount(cells[label_column + 1 + len(YEAR_OFFSETS) :]):
         raise DomainError("budget.paste_columns", field="pasted", row=label)
@@ -440,7 +447,7 @@ def guess_budget_item(
         else (StatementSection.COST, StatementSection.INCOME)
     )
     matching_lines = (charts.find_line_by_name(name, section, lines) for section in sections)
-    # An unknown cost may be an initiative as well as the association's own: somebody must say.
+    # An unknown cost may be an initiative or the association's own, so the user must choose.
     fallback_line = (
         "other_income"
         if heading_sections == [StatementSection.INCOME]

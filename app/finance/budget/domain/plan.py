@@ -116,6 +116,7 @@ class BudgetItem(NamedTuple):
 
     @property
     def counts_as(self) -> Activity | None:
+        """The activity that the row is joined with, or else its own."""
         return self.joined_with or self.activity
 
     @classmethod
@@ -231,7 +232,8 @@ class BudgetPlan:
     decided_on: date | None
     amounts: Amounts
     lines: Mapping[str, BookLine]
-    reserved: Collection[str] = ()  # the names of the planned initiatives that nobody applies for
+    # Names of planned initiatives that are outside the grant frame.
+    reserved: Collection[str] = ()
     line_activities: Mapping[str, Activity] = field(default_factory=dict)  # of own lines
 
     def purpose_of(self, item: BudgetItem) -> Activity | None:
@@ -264,6 +266,7 @@ class BudgetPlan:
         )
 
     def _sum_by(self, year: int | None, key: Callable[[BudgetItem], K | None]) -> dict[K, int]:
+        """Sum a year's non-zero amounts by key, skipping rows without a key."""
         return sum_by_key(
             (group_key, ore)
             for item, ore in self._iter_year_amounts(year)
@@ -308,7 +311,10 @@ class BudgetPlan:
 
     @property
     def planned_years(self) -> list[int]:
-        """The years filled in by hand; grants and contributions are added automatically."""
+        """The budget year, and the plan years that have amounts entered by hand.
+
+        Own costs decide this, if there are any: grants and contributions are added automatically.
+        """
         own_cost_items = [
             item for item in self.amounts if group_of(self.lines[item.line]) is Group.OWN
         ]

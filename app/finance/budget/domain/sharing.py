@@ -113,6 +113,7 @@ def split_contributions(
 def _get_validated_weights(
     group: Sequence[Member], basis: Basis, keys: Mapping[int, int]
 ) -> list[int]:
+    """Return a group's keys; raise if one is missing, or they total 0 or not 100 %."""
     if len(group) == 1:
         return [1]
     for member in group:
@@ -170,6 +171,7 @@ class MemberShare:
     member_id: int
     name: str
     share: str
+    # The öre that the distribution key gives; ``decided`` may differ.
     by_key: int
     decided: int
     received: int

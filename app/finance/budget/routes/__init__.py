@@ -132,13 +132,14 @@ class _RowPage:
         self.row = row
         items = self.whole.plan.amounts if self.whole.plan and row.entry else ()
         matching_items = (item for item in items if row.entry and item.is_same(row.entry.item))
-        # The own project in the budget that this row counts, which can be joined or parted.
+        # The budget's own-project row behind this row, which can be joined or separated.
         self.budgeted = next(
             (item for item in matching_items if item.activity and item.activity.project_id), None
         )
 
     @cached_property
     def partner(self) -> Activity | None:
+        """The activity that the row's budgeted project is joined with, if any."""
         activity = self.budgeted.activity if self.budgeted else None
         project_id = (activity and activity.project_id) or 0
         return read_activities(db.session()).find_partner(project_id, self.whole.year)

@@ -79,6 +79,7 @@ def _get_year_version_id(year: int) -> int:
 
 
 def _render_version_page(year: int, budget: Budget | None = None) -> ViewResponse:
+    """Render a version, by default the latest; only the latest shows warnings."""
     session, year_context = db.session(), routes.build_year_context("budget.year", year)
     versions, budget_year = (
         queries.list_versions(session, year),

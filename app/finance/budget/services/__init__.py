@@ -76,6 +76,7 @@ def get_or_open_case_id(session: Session, actor: Actor | None, budget_year: Budg
 
 
 def _set_amounts(session: Session, budget: Budget, amounts: Amounts) -> None:
+    """Replace a version's rows, dropping all-zero ones and storing new activities."""
     lines = [
         BudgetLine(
             line=item.line,
@@ -92,7 +93,7 @@ def _set_amounts(session: Session, budget: Budget, amounts: Amounts) -> None:
 
 
 def _attach_projects(session: Session, amounts: Amounts) -> Amounts:
-    """Create an own project for each initiative row that was entered by name only."""
+    """Give each name-only initiative row an own project, creating it if needed."""
 
     def resolve(item: BudgetItem) -> BudgetItem:
         if item.activity or not item.is_initiative:

@@ -129,7 +129,7 @@ def adopt_by_paragraph(
 def revoke_adoption(
     session: Session, actor: Actor | None, budget: Budget, audit_message: str
 ) -> None:
-    """Turn the latest adopted version back into a draft, and update the frames."""
+    """Turn an adopted version back into a draft, and update frames and calendar duty."""
     budget.state, budget.reference, budget.decided_on = BudgetState.DRAFT, "", None
     budget.adopted_by_id, budget.clause = None, ""
     record_change(
@@ -223,7 +223,7 @@ def _mark_adopted(
 
 
 def _update_frame(session: Session, actor: Actor | None, year: int, changed_year: int) -> None:
-    """Set a year's frame from its own budget, or else the latest plan for it (rule FRAME).
+    """Set a year's frame from its budget or latest plan, or remove it (rule FRAME).
 
     ``changed_year`` is the year whose budget has just been adopted or revoked.
     """

@@ -108,6 +108,7 @@ def send_proposal(
 
 
 def _email_answer_link(session: Session, view: MemberView, email: str) -> None:
+    """Replace a member's link token and e-mail the proposal; skip without an address."""
     if email:
         token = secrets.token_urlsafe(_TOKEN_BYTES)
         view.email, view.token_hash = email, hash_token(token)
@@ -151,9 +152,9 @@ def resend_link(
 def save_answer(
     session: Session, *, actor: Actor | None, view: MemberView, version: int, answer: Answer
 ) -> None:
-    """Save and register a member's answer, replacing any earlier one.
+    """Save and register a member's answer; by link, also spend quota and send a receipt.
 
-    ``actor`` is None when the member answers through its link.
+    It replaces any earlier answer. ``actor`` is None when the member answers through its link.
 
     Raises:
         DomainError: on ``text`` or ``answered_on``; when the samråd is closed.

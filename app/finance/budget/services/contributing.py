@@ -38,6 +38,7 @@ def _record_change(
     action: str,
     message: str,
 ) -> None:
+    """Write an audit entry and bump the year's version, so that open pages become stale."""
     contribution_year.version_id += 1
     _record_audit(session, actor, contribution_year, action, message)
 
@@ -120,7 +121,10 @@ def record_member_decision(
     decided: int,
     reference: str,
 ) -> None:
-    """Record a member's own decision; an amount other than the key's needs a reference."""
+    """Record the amount that a member has decided on, and update any budget draft.
+
+    An amount other than the key's needs a reference.
+    """
     contribution_year = db.or_404(_lock_contribution_year(session, year, version))
     contribution = queries.get_contribution(contribution_year, member_id)
     if decided < 0 or decided % 100:
@@ -189,6 +193,7 @@ def _send_request(
     contribution: Contribution,
     payment_request: Request,
 ) -> None:
+    """Register one member's request letter, record and audit the entry, and e-mail it."""
     member, (ore, contribution.email) = (
         queries.build_member_share(contribution_year, contribution),
         payment_request.by_member[contribution.member_id],

@@ -52,6 +52,7 @@ class BudgetMatter(Matter):
 
     @property
     def row(self) -> Budget:
+        """The year's latest budget version."""
         return queries.list_versions(self.session, self.year.year)[0]
 
     @property
@@ -68,6 +69,7 @@ class BudgetMatter(Matter):
 
     @property
     def version(self) -> str:
+        """A fingerprint of the latest version's number and amounts per line."""
         plan = queries.load_plan(self.session, self.row)
         amounts = [sorted(plan.by_line(year).items()) for year in plan.years]
         return f"{plan.number}:{editing.content_version(amounts)}"
@@ -92,6 +94,7 @@ class BudgetMatter(Matter):
             raise DomainError("budget.empty", year=self.year.year)
 
     def summarize(self, ruling: MatterRuling) -> str:
+        """Return a hint on how to change amounts before adoption, or ""."""
         if ruling.verdict is not Verdict.ADOPT or self.stage is MatterStage.DECIDED:
             return ""
         return (
@@ -122,6 +125,7 @@ class BudgetMatter(Matter):
 
     @property
     def remedy(self) -> str:
+        """Swedish advice for when the board decided other amounts."""
         return (
             "Beslutade styrelsen andra belopp? Skapa då först en ny version av budgeten med de "
             "beloppen, och ange sedan att paragrafen fastställer den."
@@ -131,6 +135,7 @@ class BudgetMatter(Matter):
         self.year = lock_budget_year(self.session, self.year.year)
 
     def call_up(self, actor: Actor, meeting_id: int) -> None:
+        """Propose the latest version to a meeting."""
         version = self.year.version_id
         adopting.propose_budget(
             self.session, actor=actor, budget=self.row, version=version, meeting_id=meeting_id
@@ -145,6 +150,7 @@ class BudgetMatter(Matter):
     def on_adopted(
         self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
     ) -> None:
+        """Apply an attested ruling: adopt the version, or reopen it if not adopted."""
         if ruling.verdict is Verdict.ADOPT:
             adopting.adopt_by_paragraph(self.session, actor, self.row, signed)
             return
@@ -157,6 +163,7 @@ class BudgetMatter(Matter):
     def on_returned(
         self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
     ) -> None:
+        """Audit a postponement, and reopen the version if it was referred back."""
         self.row.heard = {}
         if ruling.verdict is Verdict.REFER_BACK:
             self._reopen()
@@ -167,6 +174,7 @@ class BudgetMatter(Matter):
         record_change(self.session, actor, self.year, "put_off", message, **details)
 
     def _reopen(self) -> None:
+        """Clear any awaited §, and make the version a draft unless a plan holds it."""
         self.row.heard = {}
         if not self.row.held:
             self.row.state, self.row.clause = BudgetState.DRAFT, ""
@@ -180,6 +188,7 @@ class BudgetMatter(Matter):
         clauses: Sequence[str],  # noqa: ARG002
         cause: str,
     ) -> None:
+        """Revoke the adoption, and adopt again if the new ruling says so."""
         message = f"upphävde fastställandet av version {self.row.number}: {cause}"
         adopting.revoke_adoption(self.session, actor, self.row, message)
         if ruling.verdict is Verdict.ADOPT:

@@ -62,6 +62,7 @@ class LedgerRow:
 
     @property
     def purpose(self) -> Activity | None:
+        """The activity that the row is a cost of; None for anything but costs."""
         return find_purpose(self.line, self.item.activity)
 
     @property

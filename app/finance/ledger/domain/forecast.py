@@ -30,6 +30,7 @@ def _compute_expected(row: LedgerRow) -> tuple[int, str]:
 
 
 def _compute_forecast(row: LedgerRow, *, is_closed: bool) -> tuple[int, str]:
+    """Return (öre, reason): the booked amount if closed or higher, else the expected."""
     booked = row.sum(Stage.BOOKED)
     if is_closed:
         return booked or 0, "Det bokförda: hela året är inläst"

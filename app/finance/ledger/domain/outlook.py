@@ -101,6 +101,7 @@ class Outlook:
 
     @property
     def doubles(self) -> list[tuple[LedgerRow, Activity]]:
+        """Pairs of a budgeted project and an unbudgeted activity with a similar name."""
         return find_possible_duplicates(self.rows)
 
     @property
@@ -284,7 +285,7 @@ def build_outlook(
     """Return a year's ledger with its forecast added."""
     rows = group_rows((entry for entry in ledger.entries if entry.year == year), lines)
     is_closed, is_split = booked_to == date(year, 12, 31), is_booked_per_initiative(ledger.entries)
-    # Whole books that name no initiative leave nothing to forecast for each of them.
+    # A fully booked year that is not split by initiative gets no forecast per initiative.
     forecast_rows = [row for row in rows if is_split or not (is_closed and row.item.activity)]
     add_forecast(forecast_rows, year, is_closed=is_closed)
     forecast = (entry for row in rows for entry in row.entries_at(Stage.FORECAST))

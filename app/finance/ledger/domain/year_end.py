@@ -45,6 +45,7 @@ class Comparison:
 
     @property
     def expected(self) -> int | None:
+        """The amount that should be booked: the reported cost if known, else paid."""
         return self.paid if self.cost is None else self.cost
 
     @property
@@ -64,6 +65,7 @@ class Comparison:
 
     @property
     def verdict(self) -> Cell:
+        """A table cell that says whether the books agree, or by how much they differ."""
         if not self.activity.is_funded:
             return Cell("Eget projekt")
         if self.expected is None or self.booked is None:
@@ -90,6 +92,7 @@ class Reconciliation:
         return label_activities(row.activity for row in self.comparisons)
 
     def table(self) -> Table | None:
+        """Build the comparison table, with unallocated and admin objects; None if empty."""
         year, query_string = (
             self.books.year,
             "" if self.books.whole_year else f"?till={self.books.ends_on}",
@@ -175,7 +178,7 @@ class Accrual:
     activity: Activity
     used: int | None
     paid: int | None  # for the year, by 31 December
-    paid_ahead: int  # for later years, by then
+    paid_ahead: int  # Paid for later years, by 31 December.
     cost: int | None
     reported_to: date | None
 
@@ -186,6 +189,7 @@ class Accrual:
 
     @property
     def remark(self) -> str:
+        """A Swedish note on a missing report, unknown payments or overspending, or ""."""
         if self.cost is None:
             reported_text = (
                 f" Rapporterat till och med {self.reported_to}." if self.reported_to else ""

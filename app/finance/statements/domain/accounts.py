@@ -49,8 +49,9 @@ class Books:
     now: BookOutcome
     before: BookOutcome | None
     lines: Mapping[str, BookLine]
-    same_period: BookOutcome | None = None  # of last year, beside the first part of this one
-    earlier: BookOutcome | None = None  # the whole year before last, where last year's start lacks
+    same_period: BookOutcome | None = None  # The same part of last year, for a part-year.
+    # The year before last, if last year has no opening balances.
+    earlier: BookOutcome | None = None
 
     def opening(self, booked: BookOutcome) -> BookOutcome | None:
         """Return the balances that a year began with: its own, or those of last year's end."""
@@ -244,6 +245,7 @@ def drop_redundant_asset_sum(statement: Table) -> Table:
 
 
 def _compute_cash_flow_rows(booked: BookOutcome, opening: BookOutcome | None) -> dict[str, int]:
+    """Compute the cash flow rows; only result and closing cash without an opening."""
     ore = {"result": booked.result, "closing": booked.total(StatementSection.CASH)}
     if opening is None:
         return ore

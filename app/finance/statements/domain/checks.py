@@ -81,7 +81,7 @@ _KEY_CELLS = (
     *(f"income_statement.{row}" for row in ("income", "cost", "result")),
     *(f"balance_sheet.{row}" for row in ("assets", "equity")),
 )
-# One thing in two tables; a minus where one of them prints it with the other sign.
+# Pairs of cells that must be equal; a minus marks one that is printed with the other sign.
 _EQUAL_CELLS = (
     ("income_statement.income", "overview.income"),
     ("income_statement.income", "note_1.total"),
@@ -123,6 +123,7 @@ class CellRef(NamedTuple):
     table: Table
     row: str
     label: str
+    # The column index, not counting the label column.
     place: int
     value: int | None
     href: str
@@ -213,6 +214,7 @@ def _describe_terms(total: CellRef, parts: Sequence[CellRef]) -> str:
 
 
 def _list_sum_definitions(table: Table) -> Sequence[tuple[str, ...]]:
+    """Return (total key, *part keys) tuples; by default "total" sums all plain rows."""
     plain_keys = (row.key for row in table.rows if row.weight is RowWeight.PLAIN)
     return _SUMS.get(table.key) or [("total", *plain_keys)]
 
@@ -248,6 +250,7 @@ def add_rounding_note(table: Table) -> Table:
 
 
 def _check_deviations(cells: Cells, table: Table) -> Iterator[FailedCheck]:
+    """Check that a deviation column is the gap between budget and outcome or forecast."""
     deviation_column, budget_column = (
         cells.column(table.key, operations.DEVIATION),
         cells.column(table.key, "Budget"),
@@ -276,6 +279,7 @@ def _list_contribution_cells(cells: Cells, table: str, column_index: int) -> lis
 
 
 def _check_across_tables(cells: Cells) -> Iterator[FailedCheck]:
+    """Check that amounts printed in several tables or notes agree, for both years."""
     cell_at = cells.at
     for column_index in (0, LAST_YEAR):
         for first_name, other_name in _EQUAL_CELLS:
@@ -323,6 +327,7 @@ def _check_across_notes(cells: Cells) -> Iterator[FailedCheck]:
 
 
 def _check_solidity(cells: Cells) -> Iterator[FailedCheck]:
+    """Check the stated solidity against the balance sheet, within one percentage point."""
     for column_index in (0, LAST_YEAR):
         stated, assets = (
             cells.at("overview.solidity", column_index),

@@ -35,7 +35,7 @@ class ReportedInitiative:
     reporting: str
     goals: Sequence[JudgedGoal]
     has_reported: bool
-    settled_to: date = date.max  # the last day that nothing is left to report or accept about
+    settled_to: date = date.max  # Reports are complete and accepted up to this day.
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,6 +112,7 @@ def _build_participants_table(participation: Participation) -> Table:
 
 
 def _build_charts(results: ParticipantResults) -> Iterator[Chart]:
+    """Yield bar charts of participants by reason and by referrer."""
     for caption, bars in results.charts.items():
         key, label = ("reasons", "Orsak") if bars is results.reasons else ("referrers", "Remittent")
         rows = tuple(Row(bar.label, bar.label, (build_count_cell(bar.value),)) for bar in bars)

@@ -46,7 +46,8 @@ _REFERENCES = {
 def build_notes(books: Books) -> tuple[Table, ...]:
     """Return the notes, numbered in the order in which the statements refer to them."""
     notes = [*_build_unnumbered_notes(books)]
-    if len(notes) == len(_MAIN_KEYS):  # alone, they keep the numbers that they have always had
+    # With only the five main notes, keep their fixed numbering.
+    if len(notes) == len(_MAIN_KEYS):
         notes.sort(key=lambda note: note.key)
     return tuple(
         replace(note, caption=f"Not {number}. {note.caption}")
@@ -67,6 +68,7 @@ def add_references(statement: Table, notes: Sequence[Table]) -> Table:
 
 
 def _build_unnumbered_notes(books: Books) -> Iterator[Table]:
+    """Yield the five main notes, and the others that have amounts, in statement order."""
     is_annual = books.now.whole_year
     for section in StatementSection:
         if section in _MAIN_KEYS or (section not in _WITHOUT_NOTE and books.has_amounts(section)):
@@ -152,6 +154,7 @@ def _build_equity_note(books: Books, section: StatementSection) -> Table:
 
 
 def _fixed_asset_amounts(booked: BookOutcome, opening: BookOutcome | None) -> dict[str, int]:
+    """Compute the fixed assets note's rows, with movements only if they can be derived."""
     keys = (lines.ACQUISITION, lines.ACCUMULATED, lines.FINANCIAL_ASSETS)
     ore = {key: line_amount(booked, key) for key in keys}
     ore["unsplit"] = line_amount(booked, StatementSection.FIXED_ASSETS)

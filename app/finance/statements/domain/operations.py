@@ -115,6 +115,7 @@ def per_cent_cell(percentage: int | None) -> Cell:
 
 
 def _sum_by_initiative(entries: Iterable[Entry]) -> Counter[Activity]:
+    """Sum öre by activity, skipping entries that are not for an initiative."""
     return sum_by_key(
         (entry.activity, entry.ore)
         for entry in entries
@@ -344,6 +345,7 @@ class AmountDefinition(NamedTuple):
 
     name: str
     sign: int
+    # Gives a post's factor: 1 to add it, 0 to skip it, −1 to subtract it.
     counts: Callable[[AccountPost], int]  # −1 for a post that is taken away
     is_change: bool = False  # of balances, since the year began
 
@@ -369,6 +371,7 @@ def _is_other_income(post: AccountPost) -> bool:
 
 
 def _equity_sign(post: AccountPost) -> int:
+    """Return 1 for an asset, −1 for a debt and 0 for any other post."""
     return (post.line.section in ASSETS) - (post.line.section in DEBTS)
 
 

@@ -35,6 +35,7 @@ def convert_exhibit(exhibit: Exhibit) -> Exhibit:
 
 
 def convert_table(table: Table) -> Table:
+    """Convert a money table to tkr, updating its unit label and rounding note."""
     if table.columns[0] != IN_KRONOR and not _list_ore(table):
         return table
     rows = tuple(replace(row, cells=tuple(map(_convert_cell, row.cells))) for row in table.rows)
@@ -59,6 +60,7 @@ def _list_ore(table: Table) -> list[int]:
 
 
 def _may_not_add_up(table: Table) -> bool:
+    """Return whether rounding to tkr may make a printed sum differ from its rows."""
     if checks.has_known_sums(table):
         return checks.differs_when_rounded(table, whole_thousands)
     has_sum = any(row.weight is RowWeight.SUM for row in table.rows)

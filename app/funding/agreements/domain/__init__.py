@@ -237,7 +237,7 @@ def cut_lines(lines: Iterable[GrantedLine], cuts: Mapping[Line, int]) -> tuple[G
 def cut_payments(
     payments: Iterable[PlannedPayment], cuts: Mapping[int, int]
 ) -> list[PlannedPayment]:
-    """Deduct each year's cut (öre) from the plan, that year's last payments first."""
+    """Deduct each year's cut (öre) from its last payments, any rest from other years."""
     plan = sorted(payments, key=lambda payment: payment.due_on)
     for year, cut in cuts.items():
         remaining = cut
@@ -269,6 +269,7 @@ def check_terms(
 
 
 def _check_budget(budget: ApplicationBudget, granted: Mapping[int, int]) -> list[DomainError]:
+    """Check that no amount is negative and that each year sums to the amount granted."""
     if any(ore < 0 for cost in budget.costs for ore in cost.amounts.values()):
         return [DomainError("agreement.budget_negative", field="costs")]
     sums = {int(period): ore for period, ore in budget.by_period().items()}
@@ -284,6 +285,7 @@ def _check_budget(budget: ApplicationBudget, granted: Mapping[int, int]) -> list
 
 
 def _check_reports(reports: Sequence[PlannedReport], starts_on: date) -> list[DomainError]:
+    """Check for a missing final report, duplicate dates and dates before the start."""
     if not reports:
         return [DomainError("agreement.no_reports", field="reports")]
     errors = []
@@ -298,6 +300,7 @@ def _check_reports(reports: Sequence[PlannedReport], starts_on: date) -> list[Do
 
 
 def _check_payments(payments: Sequence[PlannedPayment], granted: int) -> list[DomainError]:
+    """Check that the payments are positive and add up to the amount granted."""
     if any(payment.ore <= 0 for payment in payments):
         return [DomainError("agreement.payment_positive", field="payments")]
     planned = sum(payment.ore for payment in payments)

@@ -41,7 +41,9 @@ class InForce:
     released: Mapping[Line, int]
     applications: Sequence[Application]
     people: Sequence[Collaborator]
+    # The initiative has left the agreed state, or has reported costs.
     begun: bool
+    # The initiative is in a finished state.
     over: bool
 
     def moved_since(self, change: Change) -> dict[Line, int]:

@@ -28,7 +28,7 @@ from app.kernel.text import cleaning, parsing, sensitive
 
 
 def parse_organisation_number(text: str) -> str:
-    """Normalise to "894701-8480"; the third digit distinguishes it from a personnummer.
+    """Normalise to "894701-8480", refusing a personnummer (third digit 0 or 1).
 
     Raises:
         DomainError: ``application.bad_organisation_number``,
@@ -152,6 +152,7 @@ def _parse_email(field: Field, value: Any, path: Path, errors: AnswerErrorList) 
 def _parse_checked_number(
     field: Field, value: Any, path: Path, errors: AnswerErrorList
 ) -> str | None:
+    """Normalise an organisation, bankgiro, plusgiro or CFAR number, or add an error."""
     if not isinstance(value, str):
         errors.add(path, "application.not_text")
         return None
@@ -275,6 +276,7 @@ def parse_budget(
 def _parse_row_list(
     raw_rows: Any, path: Path, errors: AnswerErrorList, limit: int | None
 ) -> list[Mapping[str, Any]]:
+    """Return a table's raw rows; add an error if they are malformed or too many."""
     rows = raw_rows or []
     if not isinstance(rows, list) or not all(isinstance(row, Mapping) for row in rows):
         errors.add(path, "application.not_rows")
@@ -330,6 +332,7 @@ def _parse_cost_row(
 def _parse_amounts(
     row: Mapping[str, Any], path: Path, periods: Sequence[str], errors: AnswerErrorList
 ) -> dict[str, int]:
+    """Return a cost row's non-zero öre by period; an unknown period is an error."""
     ore_by_period = {}
     for name, value in _get_row_amounts(row).items():
         amount_path = (*path, "amounts", name)
@@ -410,6 +413,7 @@ def parse_answers(
 def _parse_fields(
     fields: Sequence[Field], raw_answers: Mapping[str, Any], path: Path, errors: AnswerErrorList
 ) -> dict[str, Any]:
+    """Parse a page's or row's fields, also checking for unknown names and date order."""
     _check_unknown_fields(raw_answers, path, {field.name for field in fields}, errors)
     answers = {}
     for field in fields:
@@ -434,12 +438,14 @@ def _parse_rows(
 
 
 def _check_period(answers: Answers, path: Path, errors: AnswerErrorList) -> None:
+    """Add an error if the end date is before the start date."""
     starts_on, ends_on = answers.get("starts_on"), answers.get("ends_on")
     if starts_on and ends_on and ends_on < starts_on:
         errors.add((*path, "ends_on"), "application.ends_before_start")
 
 
 def _check_ages(answers: Answers, errors: AnswerErrorList) -> None:
+    """Add an error if the upper age is below the lower."""
     age_from, age_to = answers.get("age_from"), answers.get("age_to")
     if age_from is not None and age_to is not None and age_to < age_from:
         errors.add(("age_to",), "application.age_order")
@@ -451,6 +457,7 @@ def list_personal_numbers(answers: Any) -> list[str]:
 
 
 def _iter_personal_numbers(value: Any) -> Iterator[str]:
+    """Yield personnummer-like numbers in nested answers, skipping telephone fields."""
     if isinstance(value, str):
         yield from sensitive.find_personal_numbers(cleaning.clean_text(value))
     elif isinstance(value, Mapping):

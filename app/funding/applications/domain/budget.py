@@ -132,7 +132,7 @@ def read_budget(answers: Mapping[str, Any] | None) -> ApplicationBudget:
 
 
 def serialize_budget(budget: ApplicationBudget) -> dict[str, Any]:
-    """Convert a budget to the section's stored answers; the inverse of ``parse_budget``."""
+    """Convert a budget to the section's stored answers; the inverse of ``read_budget``."""
     return {
         "periods": list(budget.periods),
         "costs": [asdict(cost) for cost in budget.costs],
@@ -165,6 +165,7 @@ def check_budget(answers: Answers | None, initiative: Answers) -> Iterator[FormP
 
 
 def _build_new_money_warning(budget: ApplicationBudget) -> FormProblem:
+    """Build the warning that says how much new money is applied for, even if none."""
     if budget.total_applied:
         text = (
             f"Ni söker {format_kronor(budget.total_applied)} till, "

@@ -123,7 +123,7 @@ def format_title(name: str, topic: str | None) -> str:
 
 
 def describe_applied_amount(ore: int) -> str:
-    """Format the amount applied for; "inga nya pengar" when it is zero or negative."""
+    """Format the amount applied for; "inga nya medel" when it is zero or negative."""
     return format_kronor(ore) if ore > 0 else "inga nya medel"
 
 
@@ -197,7 +197,7 @@ class Change:
 
     @property
     def has_amounts(self) -> bool:
-        """Say whether the owner writes amounts."""
+        """Whether the form has an amounts page: not for a new owner or a cancellation."""
         return self.topic not in {Topic.OWNER, Topic.CANCEL}
 
     @property
@@ -443,6 +443,7 @@ def list_lines_below_paid(
 
 
 def _describe_date_error(change: Change, after: Grant) -> str:
+    """Describe why the new dates do not suit the change's topic; empty if they do."""
     current_end = change.before.ends_on
     if after.ends_on < after.starts_on:
         return f"Slutdatumet {after.ends_on} ligger före startdatumet {after.starts_on}."
@@ -466,6 +467,7 @@ def _describe_date_error(change: Change, after: Grant) -> str:
 def _check_amounts(
     change: Change, after: Grant, answers: Answers, paid: Mapping[Line, int]
 ) -> Iterator[FormProblem]:
+    """Yield problems with unnamed costs, years, the total and moves between lines."""
     entered_amounts = [entry for entry in _iter_entered_amounts(change, answers) if entry[2]]
     for row in dict.fromkeys(row for row, (text, _), _ in entered_amounts if not text):
         yield build_error(AMOUNTS, f"text_{row}", "change.unnamed", "Beskriv den nya kostnaden.")
@@ -490,6 +492,7 @@ def _check_amounts(
 
 
 def _describe_total_error(change: Change, after: Grant) -> str:
+    """Describe why the new total does not suit the change's topic; empty if it does."""
     increase = after.total - change.before.total
     totals_text = (
         f"Summan är {format_kronor(after.total)} och "
@@ -510,6 +513,7 @@ def _describe_total_error(change: Change, after: Grant) -> str:
 
 
 def _describe_move_error(change: Change, after: Grant) -> str:
+    """Describe what is wrong with a move between costs or years; empty if nothing is."""
     moved = compute_difference(change.before, after)
     if change.topic is Topic.LINES and sum_by_year(moved):
         return "Varje års summa ska vara som förut. Ansök annars om flytt till andra år."

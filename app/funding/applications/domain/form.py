@@ -92,6 +92,7 @@ class Field:
     limit: int = 10_000
     choices: Mapping[str, str] | None = None
     fields: tuple[Field, ...] = ()
+    # The Swedish noun for one row of a table, such as "person".
     row_word: str = ""
     at_least: int = 0
     help_when_optional: str = ""  # replaces a help that demands an answer

@@ -149,6 +149,7 @@ def _format_as_input(field: Field, value: Any) -> str:
 
 
 def _format_linked(section: Section, answers: Answers) -> str:
+    """Format the answers that merge as one unit (budget, tables, numbers) as one text."""
     if section.key == BUDGET:
         return _format_budget(budget.read_budget(answers))
     lines = []

@@ -43,6 +43,7 @@ CHANNEL_WORDS = {
 
 
 def format_receipt(channel: Channel, day: date, given_by: str) -> str:
+    """Describe how, when and from whom the office received an opinion that it entered."""
     sender = f" av {given_by}" if given_by else ""
     return (
         f"Lämnat {CHANNEL_WORDS[channel]} den {format_day(day)}{sender}. Registrerat av kansliet."
@@ -105,10 +106,10 @@ def _filter_sent(opinions: Iterable[CountedOpinion]) -> list[CountedOpinion]:
 
 
 def propose_position(opinions: Iterable[CountedOpinion]) -> tuple[Stance | None, int | None]:
-    """Return the stance that most of those who answered share, with the lowest amount in öre.
+    """Return the most common sent stance and, for a partial grant, the lowest öre.
 
-    None when nobody has answered or when two stances have equally many (rule PREP). What it says
-    is only a proposal: the group's own position is written by hand.
+    Both are None when nobody has answered or the top two stances tie (rule PREP). This is only a
+    proposal: the group's own position is written by hand.
     """
     sent = _filter_sent(opinions)
     ranked = Counter(opinion.stance for opinion in sent).most_common(2)

@@ -87,9 +87,11 @@ class TailoredForm:
 
     version: int = whole.LATEST_FORM
     start: FormPreset = FormPreset.WHOLE
+    # Keys of the pages that the form omits.
     left_out: frozenset[str] = frozenset()
     asks: frozenset[tuple[Place, Requirement]] = frozenset()
     custom_questions: tuple[tuple[str, CustomQuestion], ...] = ()
+    # Custom cost categories; empty means the standard ones.
     categories: tuple[str, ...] = ()
     terms: str = ""
     reports: Rhythm = Rhythm.HALF_YEAR
@@ -166,6 +168,7 @@ def _iter_tailored_fields(form: TailoredForm, page: Section) -> Iterator[Field]:
 
 
 def list_requested_attachments(form: TailoredForm) -> tuple[CustomQuestion, ...]:
+    """List the attachments that the form asks for; a change form asks for none."""
     return () if form.change else form.list_custom_questions(FILES)
 
 

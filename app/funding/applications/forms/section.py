@@ -147,7 +147,7 @@ class SectionForm(Form):
         return {field.name: _get_field_value(field, self[field.name]) for field in self.page.fields}
 
     def tables(self) -> list[str]:
-        """Return the names of the lists of rows."""
+        """Return the names of the page's fields that are tables of rows."""
         return [field.name for field in self.page.fields if field.sort is FieldType.ROWS]
 
     def set_baseline(self, answers: Answers, version: int) -> None:
@@ -157,7 +157,7 @@ class SectionForm(Form):
 
     @property
     def seen_answers(self) -> dict[str, str] | None:
-        """Return the fingerprints that the page carried, or None when they are missing."""
+        """The fingerprints of the answers that the writer began from, or None if missing."""
         try:
             fingerprints = json.loads(self.seen.data or "")
         except ValueError:
@@ -189,7 +189,7 @@ class SectionForm(Form):
         return is_parsed and not errors
 
     def skip_invalid_fields(self) -> bool:
-        """Also leave as stored what the domain refuses once the other fields are reset."""
+        """Reset invalid fields, by domain rules too; return whether the rest is valid."""
         if not super().skip_invalid_fields():
             return False
         self.show_errors(parse_answers(self.page, self.content())[1])
@@ -350,6 +350,7 @@ def _to_form_value(field: Field, value: Any) -> Any:
 
 
 def _add_blank_rows(form: SectionForm) -> None:
+    """Pad each table with blank rows up to its minimum number, and at least one."""
     for field in form.page.fields:
         if field.sort is FieldType.ROWS:
             rows = form[field.name]
@@ -358,7 +359,7 @@ def _add_blank_rows(form: SectionForm) -> None:
 
 
 def mark_optional(form: SectionForm) -> None:
-    """Mark a field "(valfritt)" only when the check page does not require an answer."""
+    """Mark each field and table column "(valfritt)" unless its question is required."""
     for field in form.page.fields:
         form[field.name].flags.optional = not field.required
         if field.sort is FieldType.ROWS:

@@ -200,7 +200,7 @@ def list_submitted_attachments(session: Session, submission: Submission) -> list
 
 
 def list_effective_attachments(session: Session, access: Access) -> list[ApplicationFile]:
-    """List the attachments that go with :func:`get_effective_answers`."""
+    """List the current attachments, or the last submitted ones during a completion."""
     past_submissions = (
         list_submissions(session, access.application_id) if access.completion_open else ()
     )

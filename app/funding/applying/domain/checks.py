@@ -76,6 +76,7 @@ def _applies_to_form(form: TailoredForm, problem: FormProblem) -> bool:
 
 
 def _check_required(section: Section, content: Content) -> Iterator[FormProblem]:
+    """Yield errors for a page's truncated answers and, outside the budget, missing ones."""
     answers = content.get(section.key) or {}
     for field in section.fields:
         if TRUNCATION_MARK in str(answers.get(field.name)):
@@ -99,6 +100,7 @@ def _check_required_field(section: Section, field: Field, value: Any) -> Iterato
 def _check_required_rows(
     section: Section, field: Field, rows: Sequence[Answers]
 ) -> Iterator[FormProblem]:
+    """Yield errors for too few rows and for empty required cells."""
     if len(rows) < field.at_least:
         minimum_text = _AT_LEAST[min(field.at_least, len(_AT_LEAST) - 1)]
         text = f"Fyll i {minimum_text} under ”{field.label}”."
@@ -152,6 +154,7 @@ def _check_start(content: Content, today: date) -> Iterator[FormProblem]:
 
 
 def _check_giro(content: Content, _today: date) -> Iterator[FormProblem]:
+    """Require a bankgiro or a plusgiro number."""
     organisation = content.get("organisation") or {}
     if not organisation.get("bankgiro") and not organisation.get("plusgiro"):
         text = "Fyll i bankgiro eller plusgiro, så att medel kan betalas ut."
@@ -171,6 +174,7 @@ def _check_owner(content: Content, _today: date) -> Iterator[FormProblem]:
 
 
 def _check_contacts(content: Content, _today: date) -> Iterator[FormProblem]:
+    """Require both a contact person and a signatory, if anybody is listed."""
     people = (content.get("contacts") or {}).get("people") or ()
     roles = {row.get("role") for row in people}
     for role, role_label in (("contact", "kontaktperson"), ("signatory", "behörig firmatecknare")):
@@ -228,6 +232,7 @@ def _check_parties(content: Content, _today: date) -> Iterator[FormProblem]:
 
 
 def _check_plan(content: Content, _today: date) -> Iterator[FormProblem]:
+    """Warn about activities that fall outside the initiative's period."""
     period = content.get("initiative") or {}
     starts_on, ends_on = period.get("starts_on"), period.get("ends_on")
     rows = (content.get("activities") or {}).get("plan") or ()

@@ -189,7 +189,7 @@ class AttachmentForm(NumbersForm):
         return f"{title}, {PurePath(filename).stem.replace('_', ' ')}" if is_shared else title
 
     def texts(self) -> dict[str, Any]:
-        """Return the title and the names of the files."""
+        """Return the title and the file names, which are screened for personnummer."""
         names = [upload.filename for upload in self.file.data or ()]
         return {"title": self.title.data, "file": names}
 

@@ -144,6 +144,7 @@ def _keep_field_order(field: Any, replacement: Any) -> Any:
 
 
 def _list_default_years(initiative: Answers) -> list[str]:
+    """List the initiative's first six years at most; one blank if dates are missing."""
     starts_on, ends_on = initiative.get("starts_on"), initiative.get("ends_on")
     if not starts_on or not ends_on:
         return [""]

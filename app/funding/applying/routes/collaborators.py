@@ -93,7 +93,7 @@ def _render_collaborators_page(
     f"{_PERSON}/uppgift", policies.SUBMIT_APPLICATION, application_routes.POST
 )
 def collaborator_part(application: Application, access: Access, person_id: int) -> ViewResponse:
-    """Change what one colleague may do."""
+    """Change one collaborator's part: submit, write or comment."""
     form, page_form = PartForm(prefix=f"p{person_id}-"), ColleagueForm(formdata=None)
     if form.validate_on_submit() and page_form.run_service(
         services.change_part,

@@ -76,10 +76,13 @@ class FormNavigation:
     application: Application
     titles: Mapping[str, str]
     states: Mapping[str, SectionState]
+    # The errors and warnings on all pages.
     lacks: Sequence[refusals.FormProblem]
     writable: bool
     completion_requests: Mapping[str, str]
+    # The number of unsettled comments, by page key.
     waiting: Mapping[str, int]
+    # The number of attachments.
     files: int
 
     @property
@@ -126,6 +129,7 @@ class FormNavigation:
         return {"href": url, "text": text, "state": kind, "word": label, "current": current}
 
     def _get_status(self, key: str) -> tuple[str, str]:
+        """Return a page's state key and Swedish label for the menu."""
         if self.completion_requests:
             return (
                 ("missing", "ska kompletteras")
@@ -223,6 +227,7 @@ def save_section(application_id: int, key: str) -> ViewResponse:
 
 
 def _get_narrowed_form(application: Application, rows: Rows) -> TailoredForm:
+    """Return the application's form, without participant questions if it is structural."""
     return narrow_form_to_answers(application.form, {key: row.content for key, row in rows.items()})
 
 
@@ -258,7 +263,7 @@ def _build_autosave_response(form: SectionForm, row: ApplicationSection) -> View
 
 
 def _redirect_to_next_page(application: Application, access: Access, key: str) -> ViewResponse:
-    """Redirect to the next editable page, or after the last to the completion request."""
+    """Redirect to the next editable page, a change's check, or the completion request."""
     session, keys = db.session(), list(map_section_titles(application.form))
 
     for next_key in keys[keys.index(key) + 1 :]:

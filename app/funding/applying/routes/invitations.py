@@ -22,6 +22,7 @@ pages = Blueprint("application_invitation", __name__, url_prefix=invitations.PAT
 
 @pages.after_request
 def _keep_url_private(response: Response) -> Response:
+    """Keep the token in the URL out of referrer headers and search engines."""
     # Not "no-referrer": the CSRF check needs the origin.
     response.headers["Referrer-Policy"] = "strict-origin"
     response.headers["X-Robots-Tag"] = "noindex, nofollow"

@@ -133,7 +133,7 @@ def replace_contact(
     build_link: Callable[[str], str],
     page: str,
 ) -> Collaborator:
-    """Make a person the application's submitter, optionally removing another.
+    """Make a person a submitter, inviting them if needed; optionally remove another.
 
     Everybody on the applicant's side is notified, including the one who leaves.
 
@@ -186,7 +186,7 @@ def get_comments_place(application_id: int) -> str:
 def add_comment(
     session: Session, *, actor: Actor, application_id: int, key: str, text: str
 ) -> SectionComment:
-    """Add a comment on one form page; it is never part of the submission.
+    """Add a comment on one form page, within the quota; it is never submitted.
 
     Raises:
         DomainError: on ``text`` when it is empty or holds a personnummer (rule F4).

@@ -169,9 +169,9 @@ def request_full_application(
     due_on: date,
     message: str = "",
 ) -> CompletionRequest:
-    """Turn an idea into an application in the same case, keeping its answers.
+    """Switch an idea to a full form and send a completion request for all its pages.
 
-    Every page of ``form`` is requested as a completion.
+    The case and the answers are kept.
 
     Raises:
         DomainError: ``completion.no_idea``, and what :func:`request_completion` says no to.
@@ -251,7 +251,7 @@ def build_email_content(completion: CompletionRequest) -> completions.Completion
 def withdraw_request(
     session: Session, *, actor: Actor, application_id: int, number: int
 ) -> CompletionRequest:
-    """Withdraw a request for completion, restore the last submission and notify.
+    """Withdraw a completion request, discard unsent edits and e-mail the applicant.
 
     Raises:
         NotFound: when there is no such request.
@@ -270,7 +270,7 @@ def withdraw_request(
 def submit_completion(
     session: Session, *, actor: Actor, application_id: int, text: str = ""
 ) -> CompletionRequest:
-    """Answer the open request for completion with a new, registered submission.
+    """Answer the open request with a new, registered submission; e-mail both sides.
 
     ``text`` is the applicant's free-text reply; it may be the whole answer.
 
@@ -336,7 +336,7 @@ def list_remaining_problems(
 def list_changed_page_keys(
     session: Session, application: Application, completion: CompletionRequest
 ) -> frozenset[str]:
-    """Return the keys of the requested pages that differ from the previous submission."""
+    """Return the keys of the changed requested pages, plus "files" if those changed."""
     before = queries.get_submission(session, application.id, completion.before_number).content
     current_answers = application_queries.get_answers(session, application.id)
     submitted_hashes = [file_entry["sha256"] for file_entry in before["files"]]

@@ -121,6 +121,7 @@ def create_draft(
 
 
 def _enforce_draft_limits(session: Session, actor: Actor) -> None:
+    """Refuse a login with too many open or new drafts; the office is exempt."""
     if is_office(actor, None):
         return
     begun = queries.list_drafts_begun_by(session, actor.user_id)
@@ -221,7 +222,7 @@ def save_section(
     no_personal_numbers: Collection[str] = (),
     what_number: str = "",
 ) -> ApplicationSection:
-    """Save one page's answers; partial answers are accepted, malformed ones refused.
+    """Save one page's answers, merging concurrent edits; partial answers are accepted.
 
     ``version`` is the page's version that the writer began from, 0 before the first save.
     ``base_fingerprints`` holds the fingerprints of the answers that the writer began from: with
@@ -310,6 +311,7 @@ def _build_edit_conflict(
 
 
 def _describe_approved_numbers(page: Section, numbers: Collection[str], reason: str) -> str:
+    """Build the log text for approved numbers; raise if the reason has a personnummer."""
     require_no_personal_number_in_reason(reason)
     count_text = pluralize(len(numbers), "ett nummer", "nummer")
     reason_text = f": {reason}" if reason else ""
@@ -333,6 +335,7 @@ def sync_summary_columns(
 
 
 def _write_applied(session: Session, application: Application, applied: Mapping[int, int]) -> None:
+    """Replace the application's amounts per year, and set its total applied for."""
     application.applied_ore = sum(applied.values())
     session.execute(delete(AppliedYear).where(AppliedYear.application_id == application.id))
     for year, ore in applied.items():
@@ -350,6 +353,7 @@ def _write_change(session: Session, application: Application, change: Change) ->
 
 
 def _write_initiative(session: Session, application: Application, content: Answers) -> None:
+    """Copy name, kind, direction and period to the row, and replace its kommuner."""
     application.name = content.get("name") or ""
     application.kind = domain.ApplicationKind(content.get("kind") or application.kind)
     direction = content.get("direction")

@@ -33,9 +33,10 @@ _TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts
 def invite(
     session: Session, *, actor: Actor, application_id: int, colleague: Colleague
 ) -> ColleagueInvitation:
-    """Invite an e-mail address to collaborate on an application.
+    """Create an invitation, and e-mail it unless to the office or a closed login.
 
-    The result is the same whoever owns the address, unless they are already a collaborator.
+    The inviter sees the same result whoever owns the address, unless they are already a
+    collaborator.
 
     Raises:
         DomainError: a limit is reached; on ``email`` when it is empty or invited already.
@@ -65,6 +66,7 @@ def invite(
 
 
 def _check_new_invitation(session: Session, actor: Actor, application_id: int, email: str) -> None:
+    """Refuse an empty, collaborating or already invited address, or a reached limit."""
     if not email:
         raise DomainError("application.collaborator_email_missing", field="email")
     for collaborator in application_queries.list_collaborators(session, application_id):
@@ -106,6 +108,7 @@ def _send_invitation(session: Session, invitation: ColleagueInvitation, token: s
 def withdraw_invitation(
     session: Session, *, actor: Actor, application_id: int, invitation_id: int
 ) -> None:
+    """Withdraw and log a waiting invitation; do nothing if it is no longer waiting."""
     invitation = session.get(ColleagueInvitation, invitation_id, with_for_update=True)
     if invitation is None or invitation.application_id != application_id:
         raise NotFound

@@ -46,9 +46,10 @@ def ask_question(
     text: str,
     wanted_until: date | None = None,
 ) -> Question:
-    """Ask the office a question, or for more time up to and including ``wanted_until``.
+    """Store a question or request for more time, within the quota; e-mail the office.
 
-    It is registered in the case (rule O1); for a draft, once it is submitted and has a case.
+    ``wanted_until`` is the requested last day. The question is registered in the case (rule O1);
+    for a draft, once it is submitted and has a case.
 
     Raises:
         DomainError: on ``text`` when it is empty or holds a personnummer; on ``wanted_until``
@@ -84,6 +85,7 @@ def ask_question(
 
 
 def _validate_text(session: Session, application: Application, text: str) -> None:
+    """Refuse a text that is empty or has an unapproved personnummer."""
     if not text.strip():
         raise DomainError("question.empty", field="text")
     require_no_personal_numbers(
@@ -124,7 +126,7 @@ def answer_question(
     text: str,
     given_until: date | None = None,
 ) -> Question:
-    """Answer a question by e-mail to the applicant; ``given_until`` is a new deadline.
+    """Answer a question, register and e-mail it; ``given_until`` is a new deadline.
 
     Raises:
         DomainError: on ``text`` or ``given_until``; ``question.answered`` for an answered one.
@@ -147,6 +149,7 @@ def answer_question(
 
 
 def _extend_deadline(session: Session, actor: Actor, application: Application, until: date) -> None:
+    """Set and log a new deadline for the open completion, or else for the draft."""
     validate_granted_extension(until, find_current_deadline(session, application), clock.today())
     if completion := queries.find_open_completion_request(session, application.id):
         completion.due_on = until

@@ -147,7 +147,9 @@ def list_problems(
 class CheckResult:
     """An application's problems, those that block submission, and each page's state."""
 
+    # All errors and warnings.
     lacks: tuple[FormProblem, ...]
+    # The errors that block submission.
     hinders: tuple[FormProblem, ...]
     states: Mapping[str, checks.SectionState]
 
@@ -179,6 +181,7 @@ def is_late(application: Application, day: date) -> bool:
 def _check_change(
     session: Session, application: Application, content: form.Content, first_page: str
 ) -> Iterable[FormProblem]:
+    """Yield a change's problems: what blocks it now, and its dates, owner and amounts."""
     current = find_in_force_in_chain(session, application)
     if obstacle := check_change_submittable(session, application, current):
         yield build_error(first_page, "", obstacle.code, errors.format_error(obstacle))
@@ -230,6 +233,7 @@ def get_expected_schedule(
 def _estimate_board_day(
     session: Session, application: Application, prepared_on: date | None
 ) -> date | None:
+    """Return its agenda's date, or the first board meeting it can be ready for."""
     if application.state is ApplicationState.ON_AGENDA:
         return ruling_queries.find_board_day(session, application.id)
     today = clock.today()
@@ -301,7 +305,7 @@ def submit_application(
     )
     is_file_application = (
         application.form.start is FormPreset.FILE
-    )  # whoever reads the application reads the file
+    )  # The scan is the application, so it becomes an attachment.
     if scan and is_file_application:
         scan_file = _validate_and_store_scan(session, actor, application, scan)
         services.attach_file(session, actor, application, "Ansökan så som den kom in", scan_file)

@@ -79,6 +79,7 @@ def list_printed_pages(form: tailoring.TailoredForm, places: Sequence[str]) -> t
 
 
 def _expand_question(page: Section, question: Field, places: Sequence[str]) -> Field:
+    """Spell out a question's choices or budget columns; omit extension and change."""
     if page.key == BUDGET:
         return replace(
             question, fields=_get_budget_columns(question), help=_BUDGET_HELP[question.name]
@@ -133,6 +134,7 @@ class FormImport:
     """The complete answers of each page that the file answers, and notes on the rest."""
 
     content: dict[str, dict[str, Any]] = field(default_factory=dict)
+    # What was skipped or guessed.
     left: list[ImportNote] = field(default_factory=list)
 
 
@@ -202,6 +204,7 @@ class _PageReader:
     page: Section
     notes: list[ImportNote]
     answers: dict[str, Any] = field(default_factory=dict)
+    # The file has at least one of this page's questions.
     recognised: bool = False
 
     def add_note(self, where: str, why: str) -> None:
@@ -220,6 +223,7 @@ class _PageReader:
             self._read_answer(label, "\n".join(cells).strip(), template_lines)
 
     def _read_answer(self, label: str, text: str, template_lines: Collection[str]) -> None:
+        """Store one question's answer, noting stray, unticked or duplicate text."""
         question_by_label = {
             _normalise_label(candidate.label): candidate
             for candidate in self.page.fields
@@ -257,6 +261,7 @@ class _PageReader:
             self.answers |= self._parse_value(question, text, question.label)
 
     def _read_rows(self, question: Field, rows: Table) -> None:
+        """Store a table's rows, skipping empty ones and the budget's sum rows."""
         self.recognised = True
         for number, cells in enumerate(rows, start=1):
             where = f"{question.label}, rad {number}"
@@ -278,6 +283,7 @@ class _PageReader:
     def _parse_row(
         self, columns: Sequence[Field], cells: Sequence[str], where: str
     ) -> dict[str, Any]:
+        """Parse a row; empty, with a note, if it is misshapen or a partial budget row."""
         is_budget = self.page.key == BUDGET
         if len(cells) != len(columns):
             self.add_note(where, "Raden har fler eller färre rutor än tabellen har kolumner.")
@@ -318,7 +324,7 @@ class _PageReader:
         return {"text": _join_lines(category_text), **row, "category": category}
 
     def _parse_value(self, question: Field, text: str, where: str) -> dict[str, Any]:
-        """Parse a cell into ``{name: value}``; empty if it is blank or invalid."""
+        """Parse a cell to ``{name: value}`` or {}; note truncation, guesses and errors."""
         is_text = question.sort in {FieldType.TEXT, FieldType.LINE} and question.name not in _KEYS
         if (
             is_text
@@ -523,6 +529,7 @@ def _first_line(text: str) -> str:
 
 
 def _normalise_label(cell: str) -> str:
+    """Normalise a cell's first line, dropping "(valfritt)" and updating old labels."""
     label = _normalise(_first_line(cell)).replace(OPTIONAL, "")
     return next(
         (_normalise(new) for old, new in _RENAMED_LABELS.items() if _normalise(old) == label), label
@@ -530,5 +537,6 @@ def _normalise_label(cell: str) -> str:
 
 
 def _quote(text: str) -> str:
+    """Return the text's first line in Swedish quotation marks, cut to 60 characters."""
     line = _first_line(text)
     return f"”{line[:_MAX_QUOTE_LENGTH]}{'…' if len(line) > _MAX_QUOTE_LENGTH else ''}”"

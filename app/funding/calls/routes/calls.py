@@ -185,7 +185,7 @@ funding = Blueprint("funding", __name__, url_prefix="/sok-medel")
 @funding.get("")
 @requires(READ_PUBLIC)
 def public_calls() -> ViewResponse:
-    """Say what the association finances, how to apply, and which calls there are."""
+    """Show the public page on what is financed, how to apply and the current calls."""
     rows = [
         _build_public_call_row(call)
         for call in queries.list_public_calls(db.session(), clock.today())

@@ -53,6 +53,7 @@ def call_questions(call_id: int) -> ViewResponse:
 
 
 def _save_on_submit(form: SectionForm, call: Call, part: Section | None) -> bool:
+    """On a valid submit, save the call's form editor; return whether it was saved."""
     return bool(
         form.validate_on_submit()
         and form.run_service(

@@ -78,6 +78,7 @@ def edit_call(
 
 
 def _validate_facts(facts: CallFacts) -> None:
+    """Refuse a missing title or text, dates in the wrong order, or a personnummer."""
     if not facts.title.strip():
         raise DomainError("application.call_title_missing", field="title")
     if not facts.text.strip():
@@ -92,7 +93,7 @@ def _to_column_values(facts: CallFacts) -> dict[str, object]:
 
 
 def publish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
-    """Publish a call; does nothing if it is published already."""
+    """Publish a call unless it is already published; refuse one with a personnummer."""
     call = call_by_id(session, call_id)
     if call.published_at is None:
         require_no_personal_numbers(title=call.title, text=call.text, criteria=call.criteria)

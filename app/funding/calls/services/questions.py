@@ -81,6 +81,7 @@ def change_form(
 def _store_form(
     session: Session, actor: Actor, call: Call, form: tailoring.TailoredForm, log_text: str
 ) -> None:
+    """Store the call's form if it has changed, and log the previous one."""
     if form != call.form:
         before, call.own_form = call.own_form, tailoring.serialize_form(form)
         record_audit(session, actor, call, "change_form", log_text, before=before)

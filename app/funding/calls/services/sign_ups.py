@@ -44,10 +44,10 @@ def request_sign_up_link(
     build_link: Callable[[str], str],
     login_page: str,
 ) -> None:
-    """E-mail a one-time sign-up link, or the login page to somebody who has a login.
+    """E-mail a sign-up link, or the login page to a known user, within the rate limits.
 
-    The caller cannot tell the two apart, nor that an e-mail address has reached its limit: the
-    result is the same. ``build_link`` builds a link from a token.
+    The caller cannot tell the two apart. Nothing is sent, also without an error, to a closed login
+    or to an e-mail address that has reached its limit. ``link_of`` builds a link from a token.
 
     Raises:
         DomainError: ``application.call_closed``; ``application.too_many_sign_ups`` from the same

@@ -72,6 +72,7 @@ def build_office_steps(progress: ProgressFacts) -> tuple[Step, ...]:
 
 
 def _build_ended_step(label: str, day: date | None) -> Step:
+    """Build a step of a withdrawn or dismissed application: done if dated, else skipped."""
     return Step(label, "done" if day else "skipped", day)
 
 
@@ -303,6 +304,7 @@ class ApplicantFacts:
     state: domain.ApplicationState
     begun_on: date
     taken: Mapping[domain.ApplicationEvent, date]
+    # The expected dates of preparation and decision.
     promise: ExpectedSchedule = _NO_SCHEDULE
     completion_open: bool = False
     outcome: domain.ApplicationOutcome | None = None

@@ -28,6 +28,7 @@ def build_columns(
 
 
 def _list_answers(form: tailoring.TailoredForm, content: Content) -> Iterator[tuple[Field, Any]]:
+    """Yield (field, answer) for each of the form's custom questions."""
     own_names = {question.name for _, question in form.custom_questions}
     for page in tailoring.list_sections(form):
         for field in page.fields:

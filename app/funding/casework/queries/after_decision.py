@@ -112,6 +112,7 @@ def _select_awaiting_agreement() -> db.Statement:
 
 
 def _select_with_effective_decision() -> Select[*tuple[Any, ...]]:
+    """Select applications joined to their attested decisions, one row per decision."""
     return (
         select(Application)
         .join(ApplicationDecision, ApplicationDecision.application_id == Application.id)

@@ -146,7 +146,7 @@ def map_own_forms(session: Session, application_ids: Collection[int]) -> dict[in
 
 
 def list_undecided(session: Session, actor: Actor) -> list[ApplicationListRow]:
-    """List the submitted, undecided applications, oldest first."""
+    """List up to 200 submitted, undecided applications that the actor sees, oldest first."""
     return db.fetch_all(session, ApplicationListRow, _select_undecided(actor))
 
 
@@ -241,7 +241,7 @@ class KindSum(NamedTuple):
 
 
 def sum_applied_since(session: Session, first_year: int) -> dict[str, int]:
-    """Sum the öre applied for by the calendar year that the money is for."""
+    """Sum the öre in submitted applications by the calendar year that they are for."""
     return {
         str(year): int(ore)
         for year, ore in session.execute(
@@ -265,7 +265,10 @@ def _submitted_since(first_year: int) -> ColumnElement[bool]:
 
 
 def sum_by_kind(session: Session, first_year: int) -> list[KindSum]:
-    """Sum öre applied for and granted per kind and direction, from a submission year on."""
+    """Sum öre applied for and granted per kind and direction, from a submission year on.
+
+    Declined grants count as nothing granted.
+    """
     group_columns = (Application.kind, Application.direction)
     statement = (
         select(*group_columns, _APPLIED, _GRANTED)

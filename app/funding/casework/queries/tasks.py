@@ -70,6 +70,7 @@ _WITH_THE_OFFICE = (
 
 
 def _select_waiting_rows() -> Select[*tuple[Any, ...]]:
+    """Select waiting applications, with a row per open or unread completion request."""
     unread = and_(
         CompletionRequest.state == domain.CompletionState.ANSWERED,
         CompletionRequest.read_at.is_(None),
@@ -113,7 +114,7 @@ def _select_waiting() -> db.Statement:
 
 
 def list_own_open_completions(session: Session, person_id: int) -> list[WaitingRow]:
-    """Return the open requests for completion of the applications that a person writes."""
+    """List the open completion requests of applications that a person collaborates on."""
     joined = _select_waiting_rows().join(
         Collaborator, Collaborator.application_id == Application.id
     )

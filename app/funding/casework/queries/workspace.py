@@ -98,7 +98,7 @@ def load_handling_progress(session: Session, application: Application) -> Handli
 def list_events(
     session: Session, application_id: int, only: Sequence[str] = ()
 ) -> Sequence[AuditEntry]:
-    """List the audit entries of an application and its parts, newest first.
+    """List the 100 latest audit entries of an application and its parts, newest first.
 
     The writers' private actions are left out, unless they are among the actions in ``only``.
     """
@@ -136,7 +136,7 @@ class Message:
 
 
 def list_messages(session: Session, application: Application) -> list[Message]:
-    """List the e-mails to the applicant, newest first; one sent to several appears once."""
+    """List the e-mails to the applicant, except invitations, once each, newest first."""
     messages_by_key: dict[tuple[str, str], Message] = {}
     rows = outbox.messages_about(
         session, subject_type=Application.__tablename__, subject_id=application.id

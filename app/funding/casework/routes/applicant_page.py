@@ -237,7 +237,7 @@ def build_question_rows(session: Session, application_id: int) -> list[dict[str,
 
 
 def build_collaborator_rows(session: Session, application_id: int) -> list[dict[str, str]]:
-    """Format an application's collaborators for the ``build_collaborator_rows`` component."""
+    """Build a display row with name and part for each current collaborator."""
     return [
         {"name": collaborator.person.name, "note": domain.PART_WORDS[collaborator.part]}
         for collaborator in queries.list_collaborators(session, application_id)
@@ -247,6 +247,7 @@ def build_collaborator_rows(session: Session, application_id: int) -> list[dict[
 def _build_continue_writing_step(
     application: Application, draft_check: CheckResult
 ) -> dict[str, str]:
+    """Build the link to the first page with an error, or text if no answer can fix it."""
     # No answer can fix it.
     if blocker := next((problem for problem in draft_check.hinders if not problem.field), None):
         return {"text": blocker.text}

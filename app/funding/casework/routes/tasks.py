@@ -127,6 +127,7 @@ def _build_overdue_completion_task(row: WaitingRow) -> Task:
 
 
 def _build_complete_task(row: WaitingRow) -> Task:
+    """Build the applicant's task to answer a request for completion."""
     return Task(
         text=f"Komplettera ansökan {row.name}",
         href=_build_completion_url(row),
@@ -232,6 +233,7 @@ def _build_opinion_task(row: preparation_queries.RequestedOpinionRow) -> Task:
 
 
 def _build_position_task(session: Session, preparation: Preparation) -> Task:
+    """Build the office's next task for a round: position, proposal or agenda."""
     name = preparation.application.name
     if preparation.position is None:
         text, endpoint = f"Skriv gruppens ställningstagande om {name}", "applications.position"

@@ -47,9 +47,10 @@ def register_application(session: Session, *, actor: Actor, application_id: int)
 def dismiss_application(
     session: Session, *, actor: Actor, application_id: int, reason: str
 ) -> Application:
-    """Dismiss an application without a board decision, and e-mail the applicant why.
+    """Dismiss an application, close its case and e-mail the applicant the reason.
 
-    The reason is registered in the case, which is closed; nothing is deleted (rule O7).
+    No board decision is needed. An open request for completion is withdrawn and any reservation is
+    released. The reason is registered in the case; nothing is deleted (rule O7).
 
     Raises:
         DomainError: on ``reason`` when it is empty or holds a personnummer; from the board's

@@ -106,7 +106,7 @@ def _build_completion_reminder(
 
 
 def _iter_awaited_opinions(session: Session) -> Iterator[Awaited]:
-    """Yield each round with a last day in which somebody has not given an opinion (rule PREP)."""
+    """Yield rounds with a deadline, missing opinions and no position yet (rule PREP)."""
     for preparation in preparation_queries.list_open_rounds(session):
         due_on = preparation.by_when
         unanswered_members = {
@@ -135,6 +135,7 @@ def _iter_awaited_opinions(session: Session) -> Iterator[Awaited]:
 def _build_opinion_reminder(
     session: Session, round_: Preparation, due_on: date, today: date
 ) -> ReminderEmail:
+    """Build the reminder to members who have not answered, issuing each a personal link."""
     application = round_.application
     email = render_email(
         "funding/casework/email/opinion_reminder.txt",

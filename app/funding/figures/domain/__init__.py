@@ -34,7 +34,7 @@ class Measure(StrEnum):
 
     @property
     def is_money(self) -> bool:
-        """Say whether it is öre: the latest batch holds, where participants are added up."""
+        """Whether it is in öre; the latest batch then applies, while counts are summed."""
         return self in {Measure.USED, Measure.FORECAST}
 
 

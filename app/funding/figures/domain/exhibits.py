@@ -77,7 +77,7 @@ class Table:
 
     @property
     def is_all_hidden(self) -> bool:
-        """Tell whether rule SMALL has left nothing but dashes and zeros to read."""
+        """Whether rule SMALL has hidden cells and left only blanks, dashes and zeros."""
         texts = {cell.text for row in self.rows for cell in row.cells}
         return HIDDEN in texts and texts <= {HIDDEN, "", "–", "0"}
 
@@ -121,6 +121,7 @@ class Shown(NamedTuple):
 
 
 def _are_numbers(cells: Sequence[Cell]) -> bool:
+    """Return whether any unmarked cell has a value, or all cells look like figures."""
     return any(cell.value is not None and not cell.mark for cell in cells) or all(
         not cell.mark and _FIGURE.fullmatch(cell.text) for cell in cells
     )

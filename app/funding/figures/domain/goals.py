@@ -153,7 +153,7 @@ def meets_target(target: str, result: GoalResult) -> bool | None:
 def recompute_goal(
     goal: JudgedGoal, counts: Collection[FigureCount], choices: Iterable[BreakdownChoice]
 ) -> JudgedGoal:
-    """Recompute a goal from the current figures; a report may have been corrected."""
+    """Recompute a goal from corrected figures, updating its verdict and comment."""
     current = compute_result(goal.measure, counts, choices)
     if not goal.measure or (current.value, current.whole) == (goal.value, goal.whole):
         return goal

@@ -117,6 +117,7 @@ TYPED_TABLE = (
 
 
 def _has_typed_table(text: str) -> bool:
+    """Return whether prose has a table with digits, or adjacent lines ending in numbers."""
     blocks: list[Any] = parse_prose(text, marked=True)
     for table in (parse_table(block) for block in blocks if "tabell" in block):
         cells = (cell_text(cell) for row in table.rows for cell in row[1:])

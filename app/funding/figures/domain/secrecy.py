@@ -34,6 +34,7 @@ def find_names(texts: Iterable[str], names: Collection[str]) -> list[str]:
 
 
 def find_names_in_paper(paper: WholeDocument, names: Collection[str]) -> list[str]:
+    """Return the names that the chapters, annexes, subtitle or cover mention."""
     chapters = (*paper.chapters, *paper.annexes)
     parts = [part for chapter in chapters for part in (chapter.heading, *chapter.parts)]
     parts += [paper.subtitle, *([paper.cover] if paper.cover else [])]
@@ -41,6 +42,7 @@ def find_names_in_paper(paper: WholeDocument, names: Collection[str]) -> list[st
 
 
 def mask_names(part: P, names: Collection[str]) -> P:
+    """Return the text or exhibit with each secret name replaced by a neutral label."""
     if not names:
         return part
     pattern = compile_names(names)
@@ -59,6 +61,7 @@ def mask_chapters(chapters: Iterable[Chapter], names: Collection[str]) -> tuple[
 
 
 def mask_paper(paper: WholeDocument, names: Collection[str]) -> WholeDocument:
+    """Mask secret names in the chapters and annexes, but not on the front page."""
     chapters, annexes = mask_chapters(paper.chapters, names), mask_chapters(paper.annexes, names)
     return replace(paper, chapters=chapters, annexes=annexes)
 

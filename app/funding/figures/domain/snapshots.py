@@ -73,7 +73,7 @@ def _serialize_numbers(table: exhibits.Table) -> str:
 
 
 def hash_figures(tables: Iterable[exhibits.Table]) -> str:
-    """Return the SHA-256 of the numbers in some tables."""
+    """Return the SHA-256 of the tables' numbers, ignoring sum rows and all-zero rows."""
     return hashlib.sha256("".join(map(_serialize_numbers, tables)).encode()).hexdigest()
 
 

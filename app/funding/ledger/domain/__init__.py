@@ -48,7 +48,7 @@ class Measure(StrEnum):
         return _HEADINGS[self].format(year=year)
 
     def get_entry_year(self, entry: "Entry") -> int:
-        """Return the year in which an entry of its stage counts."""
+        """Return the year an entry is for; for PAID_IN_YEAR, the year it was paid."""
         return entry.day.year if self is Measure.PAID_IN_YEAR and entry.day else entry.year
 
 
@@ -86,6 +86,7 @@ class Entry:
     covers_to: date | None = None  # the last day that a report accounts for
 
     def counts_on(self, as_of: date | None) -> bool:
+        """Return whether it had happened and was not replaced on a date; None means now."""
         if as_of is None:
             return self.until is None
         return (self.day or as_of) <= as_of and (self.until is None or as_of < self.until)
@@ -104,6 +105,7 @@ class Ledger:
 
     @classmethod
     def on(cls, entries: Iterable[Entry], as_of: date | None) -> Self:
+        """Build a ledger of the entries that count on a date; None means now."""
         return cls([entry for entry in entries if entry.counts_on(as_of)], as_of)
 
     @cached_property
@@ -140,6 +142,7 @@ class Ledger:
     def total(
         self, measure: Measure, year: int | None = None, activity: Activity | None = None
     ) -> int:
+        """Sum a measure in öre, optionally for one year or activity; 0 without entries."""
         return sum(entry.ore for entry in self.list_entries(measure, year, activity))
 
     def amount(self, measure: Measure, year: int | None, activity: Activity) -> int | None:
@@ -173,7 +176,7 @@ class Ledger:
         return sum(self.total(measure, year, activity) for activity in activities)
 
     def committed(self, year: int, activity: Activity | None = None) -> int:
-        """Return what is granted and not returned: what the year's frame counts (rule FRAME)."""
+        """Return a year's öre granted less returned, as the frame counts it (rule FRAME)."""
         granted = self.total(Measure.GRANTED, year, activity)
         return granted - self.total(Measure.RETURNED, year, activity)
 
@@ -183,7 +186,7 @@ class Ledger:
         return max((entry.covers_to for entry in entries if entry.covers_to), default=None)
 
     def owner_estimate(self, year: int, activity: Activity) -> int | None:
-        """Return what the owner last said that the whole year will cost, or did cost."""
+        """Return the öre that the owner last reported as the whole year's cost, or None."""
         entries = self._index[Stage.OWNER_ESTIMATE].get(activity, [])
         return next((entry.ore for entry in reversed(entries) if entry.year == year), None)
 

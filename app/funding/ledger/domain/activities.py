@@ -43,7 +43,7 @@ class Activity:
 
     @property
     def is_initiative(self) -> bool:
-        """Say whether its costs count as "insatser"."""
+        """Whether its costs count as "insatser", as all but administration do."""
         return self.kind is not ActivityKind.ADMINISTRATION
 
     @property

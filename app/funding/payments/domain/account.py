@@ -210,7 +210,7 @@ def compute_remaining_grants(
 
 
 def _allocate_in_order(ore: int, sources: Iterable[tuple[int, int]]) -> Iterator[tuple[int, int]]:
-    """Yield (name, share), drawing an amount from each (name, available) source in order."""
+    """Yield (key, share), drawing an amount from each (key, available) source in order."""
     for name, available in sources:
         if (share := min(ore, available)) > 0:
             ore -= share
@@ -218,6 +218,7 @@ def _allocate_in_order(ore: int, sources: Iterable[tuple[int, int]]) -> Iterator
 
 
 def _check_amounts_valid(amounts: Mapping[Key, int]) -> list[DomainError]:
+    """Return errors for negative amounts, or for no amount at all."""
     if not any(amounts.values()):
         return [DomainError("payment.nothing")]
     return [
@@ -315,6 +316,7 @@ def _compute_unpaid_for_grant(account: Account, application_id: int, key: Key) -
 
 
 def _merge_parts(parts: Iterable[GrantedPart]) -> list[GrantedPart]:
+    """Sum the parts that have the same line and application."""
     sums = sum_by_key(((part.key, part.application_id), part.ore) for part in parts)
     return [GrantedPart(key, application_id, ore) for (key, application_id), ore in sums.items()]
 
@@ -489,7 +491,10 @@ def compute_advance_rebooking(account: Account, application_id: int) -> list[Gra
 
 
 def compute_committed(account: Account) -> dict[Key, int]:
-    """Return the öre each line must keep; the board may change a year without payments."""
+    """Return the öre taken or released per line, for years with payments only.
+
+    Each line must keep this much; the board may freely change a year without payments.
+    """
     years_with_payments = {line.key.year for line in account.lines if line.taken}
     return {
         line.key: ore

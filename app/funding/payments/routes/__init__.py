@@ -94,6 +94,7 @@ def _iter_association_tasks(session: Session, actor: Actor) -> Iterator[tuple[in
 
 
 def _iter_office_tasks(session: Session) -> Iterator[tuple[int, Task]]:
+    """Yield (initiative id, task) for earlier payments, settling, closing and claims."""
     for initiative in queries.list_with_missing_payments(session):
         href = url_for("money.earlier", initiative_id=initiative.id)
         yield (
@@ -158,6 +159,7 @@ def _find_approver_task(session: Session, actor: Actor, request_name: str) -> Ta
 def _build_request_task(
     session: Session, actor: Actor, payment_request: PaymentRequest
 ) -> Task | None:
+    """Build the actor's next task for a sent or approved request, or None."""
     name = f"rekvisition {payment_request.number} för {payment_request.initiative.name}"
     if payment_request.payment is None:
         next_approvers = queries.list_next_approvers(session, payment_request)
@@ -180,6 +182,7 @@ def _build_request_task(
 
 
 def _iter_owner_tasks(session: Session, actor: Actor, initiative: Initiative) -> Iterator[Task]:
+    """Yield a writer's tasks for an initiative: repay, request money, or send a request."""
     if actor.person_id not in reports.load_writer_access(session, initiative).owner_side:
         return
     for claim in queries.list_outstanding_claims(session, initiative):

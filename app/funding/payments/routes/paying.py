@@ -24,6 +24,7 @@ pages = Blueprint("payments", __name__, url_prefix="/utbetalningar")
 
 
 def _get_year_or_404() -> int:
+    """Return the requested year, or this year; 404 for another without grants or payments."""
     year = request.args.get("ar", clock.today().year, type=int)
     if year not in queries.list_payment_years(db.session()):
         raise NotFound("Inget är beviljat eller betalt det året.")

@@ -280,6 +280,7 @@ def step(initiative_id: int, number: int) -> ViewResponse:
 
 
 def _list_permitted_events(payment_request: PaymentRequest) -> set[RequestEvent]:
+    """Return the steps that the user's roles allow, whatever the request's state."""
     session, actor = db.session(), require_actor()
     events: set[RequestEvent] = set()
     if routes.can_write_request(session, actor, payment_request.initiative):
@@ -444,6 +445,7 @@ def list_approver_warnings(
 def _iter_payee_warnings(
     session: Session, actor: Actor, payment_request: PaymentRequest
 ) -> Iterator[str]:
+    """Yield warnings on a former owner, a new account, possible recusal and open claims."""
     initiative = payment_request.initiative
     if payment_request.payee != initiative.owner:
         yield f"Medlen går till {payment_request.payee}, men insatsägare är nu {initiative.owner}."
@@ -476,6 +478,7 @@ def _iter_payee_warnings(
 def _iter_amount_warnings(
     session: Session, payment_request: PaymentRequest, account: Account
 ) -> Iterator[str]:
+    """Yield warnings on pending cuts, reported usage, the plan and earlier payments."""
     initiative = payment_request.initiative
     for change, years in queries.map_lowering_changes(session, initiative).items():
         for year in sorted(years & {key.year for key in payment_request.amounts}):
@@ -508,6 +511,7 @@ def _iter_amount_warnings(
 
 
 def _iter_evidence_warnings(session: Session, payment_request: PaymentRequest) -> Iterator[str]:
+    """Yield warnings on missing attachments, and on duplicates of approved requests."""
     file_hashes = {attachment.file_version.sha256 for attachment in payment_request.files}
     if not file_hashes:
         yield "Inget underlag är bifogat."

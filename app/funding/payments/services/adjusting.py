@@ -62,6 +62,7 @@ class Claim:
 
 
 def _lock_and_load_account(session: Session, adjustment: Adjustment) -> Account:
+    """Lock and load the account; refuse a stale version or a personnummer in the note."""
     queries.lock_initiative(session, adjustment.initiative)
     if adjustment.version != queries.get_account_version(session, adjustment.initiative):
         raise DomainError("payment.changed")
@@ -106,7 +107,11 @@ def _require_no_offered_agreement(session: Session, initiative: Initiative) -> N
 def move_between_lines(
     session: Session, entry: Adjustment, *, source: Key, target: Key, ore: int
 ) -> None:
-    """Move money between two costs of a year; raises DomainError beyond the limit (rule MOVE)."""
+    """Move money between two costs of a year and e-mail the owner (rule MOVE).
+
+    Paid money that follows the move is rebooked. Raises DomainError beyond the limit, or while a
+    change's agreement awaits signing.
+    """
     account = _lock_and_load_account(session, entry)
     _require_no_offered_agreement(session, entry.initiative)
     rules.validate_move(
@@ -133,7 +138,10 @@ def move_between_lines(
 def release_to_frame(
     session: Session, adjustment: Adjustment, *, amounts: Mapping[Key, int]
 ) -> None:
-    """Return unrequested money to the frame; raises DomainError on an invalid amount."""
+    """Return unrequested money to the frame, and e-mail the owner.
+
+    Raises DomainError on an invalid amount.
+    """
     services.raise_first(
         rules.check_within_grant(_lock_and_load_account(session, adjustment), amounts)
     )
@@ -150,6 +158,7 @@ def release_to_frame(
 
 
 def _validate_payment_day(initiative: Initiative, day: date) -> None:
+    """Refuse a date in the future, or before the agreement was signed (rule AGR)."""
     if day > clock.today():
         raise DomainError("payment.future", field="day")
     if day < initiative.agreement_signed_on:  # rule AGR
@@ -205,7 +214,7 @@ def record_repayment(
     day: date,
     to_frame: bool,
 ) -> Payment:
-    """Record a repayment; either the frame gets it or the initiative keeps it."""
+    """Record a repayment, for the frame or for the initiative, and e-mail the owner."""
     account, initiative = _lock_and_load_account(session, adjustment), adjustment.initiative
     services.raise_first(rules.check_repayable(account, amounts))
     _validate_payment_day(initiative, day)
@@ -252,6 +261,7 @@ def claim_repayment(session: Session, adjustment: Adjustment, *, claim: Claim) -
 
 
 def _create_claim(session: Session, adjustment: Adjustment, account: Account, claim: Claim) -> None:
+    """Validate a claim, then save, register and e-mail it; only one may be open."""
     if queries.list_outstanding_claims(session, adjustment.initiative):
         raise DomainError("payment.claim_open")
     if not 0 < claim.ore <= account.paid:
@@ -285,10 +295,11 @@ def send_claim(
 
 
 def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim | None) -> None:
-    """Settle an initiative's money against its final report (rule BACK).
+    """Settle money against the final report: set off, release and claim (rule BACK).
 
-    What is left to request on one line is set off against what is owed on another.
-    What was never paid goes back to the frame now, and what is claimed when it has come.
+    What is left to request on one line is set off against what is owed on another. What was never
+    paid goes back to the frame now, and what is claimed when it has been repaid. The owner is
+    e-mailed about a set-off, a claim or a remaining balance.
     """
     account = _lock_and_load_account(session, adjustment)
     report_version_id = queries.map_unsettled_initiatives(session).get(adjustment.initiative)
@@ -361,7 +372,9 @@ def _describe_entry(entry: VoidableEntry) -> str:
 
 
 def void_entry(session: Session, adjustment: Adjustment, *, row: VoidableEntry) -> None:
-    """Void one of the office's entries; it stays visible but no longer counts.
+    """Void an office entry with its linked rows, and e-mail the owner.
+
+    The entry stays visible but no longer counts.
 
     Raises:
         DomainError: for a payment unless another person has asked for it; when it is needed.

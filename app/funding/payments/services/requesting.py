@@ -127,6 +127,7 @@ def save_request(
 def _attach_evidence(
     session: Session, actor: Actor, payment_request: PaymentRequest, name: str, content: bytes
 ) -> None:
+    """Validate and attach a supporting file, unless the same content is attached."""
     media_type = files.validate_upload(name, content)
     domain.require_no_personal_numbers(file=name)
     if hashlib.sha256(content).hexdigest() not in {
@@ -145,7 +146,7 @@ def _attach_evidence(
 
 
 def submit_request(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -> None:
-    """Freeze a request and register it as received; an overdue report only delays it.
+    """Freeze and register a request, and notify; an overdue report does not block it.
 
     Raises:
         DomainError: when it no longer fits, or the office enters it without the owner's paper.
@@ -314,7 +315,7 @@ def mark_request_checked(
 def approve_request(
     session: Session, *, actor: Actor, row: PaymentRequest, version: int, confirmed: bool = False
 ) -> None:
-    """Approve a request as the second person, creating its payment by § (rule PAY).
+    """Approve as the second person, register it and create the payment (rule PAY).
 
     Raises:
         DomainError: for the same person or an unconfirmed login, when it is held or does not
@@ -359,7 +360,7 @@ def approve_strongly(
 def return_request(
     session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str
 ) -> None:
-    """Return a request to its owner; when resubmitted, it is checked again."""
+    """Return a request to its owner with an e-mailed reason, and clear its check."""
     lock_request(session, row, version)
     _reject_with_note(session, actor, row, RequestEvent.RETURN, note)
     row.checked_by_id, row.checked_on, row.returned_on = None, None, clock.today()
@@ -369,7 +370,7 @@ def return_request(
 def refuse_request(
     session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str
 ) -> None:
-    """Refuse a request; the money can be requested again."""
+    """Refuse a request and e-mail the owner why; the money can be requested again."""
     lock_request(session, row, version)
     _reject_with_note(session, actor, row, RequestEvent.REFUSE, note)
 
@@ -383,7 +384,7 @@ def stop_payment(
     note: str,
     confirmed: bool = False,
 ) -> None:
-    """Stop an approved payment; a listed one needs the accounting firm's confirmation."""
+    """Void an approved payment and e-mail the owner; a listed one needs ``confirmed``."""
     lock_request(session, row, version)
     payment = _require_payment(row)
     if payment.listed and not confirmed:
@@ -402,6 +403,7 @@ _REJECTION_TEXTS = {
 def _reject_with_note(
     session: Session, actor: Actor, payment_request: PaymentRequest, event: RequestEvent, note: str
 ) -> None:
+    """Return, refuse or stop a request; register the reason and e-mail the payees."""
     domain.require_no_personal_numbers(note=note)
     log_text, status_text = _REJECTION_TEXTS[event]
     advance_request(session, actor, payment_request, event, f"{log_text}: {note}")
@@ -424,7 +426,7 @@ def _reject_with_note(
 
 
 def withdraw_request(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -> None:
-    """Withdraw a request that is not yet approved."""
+    """Withdraw a request that is not yet approved; e-mail the payees if it was sent."""
     lock_request(session, row, version)
     advance_request(session, actor, row, RequestEvent.WITHDRAW, "återtog rekvisitionen")
     if row.sent_on:
@@ -438,6 +440,7 @@ def withdraw_request(session: Session, *, actor: Actor, row: PaymentRequest, ver
 
 
 def _lock_all(session: Session, payment_requests: list[PaymentRequest]) -> None:
+    """Lock the requests' initiatives in id order."""
     for payment_request in sorted(
         payment_requests, key=lambda candidate: candidate.initiative_id
     ):  # one order, so no deadlock
@@ -493,7 +496,7 @@ def mark_paid(
 
 
 def mark_list_paid(session: Session, *, actor: Actor, listed: PaymentList, day: date) -> None:
-    """Record that a payment list's remaining requests have been paid.
+    """Mark a payment list's remaining requests as paid, and e-mail their payees.
 
     Raises:
         DomainError: on ``day``; when nothing is left; when one of them is not to be paid.
@@ -516,6 +519,7 @@ def mark_list_paid(session: Session, *, actor: Actor, listed: PaymentList, day: 
 def _record_paid(
     session: Session, actor: Actor, payment_request: PaymentRequest, day: date
 ) -> None:
+    """Validate the date, mark the request as paid and e-mail the payees."""
     payment = _require_payment(payment_request)
     if day > clock.today():
         raise DomainError("payment.future", field="day")
@@ -537,7 +541,7 @@ def _record_paid(
 def mark_unpaid(
     session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str
 ) -> None:
-    """Undo the paid mark, as when the bank refused; the payment stays on its list."""
+    """Undo the paid mark and e-mail the payees; the payment stays on its list."""
     lock_request(session, row, version)
     domain.require_no_personal_numbers(note=note)
     advance_request(

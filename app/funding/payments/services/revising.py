@@ -90,9 +90,10 @@ def adjust_money_after_revision(
 def _stop_payments(
     session: Session, actor: Actor | None, initiative: Initiative, reason: str
 ) -> None:
-    """Stop approved payments that no longer fit, the latest first.
+    """Stop unlisted approved payments that no longer fit, and e-mail the payees.
 
-    One on a payment list may be paid already, so the office decides about it.
+    The latest goes first. One on a payment list may be paid already, so the office decides about
+    it.
     """
     for request in queries.list_requests(session, initiative):
         payment = request.payment
@@ -116,7 +117,7 @@ def _stop_payments(
 def _update_claim(
     session: Session, actor: Actor | None, initiative: Initiative, owed_before: int, reason: str
 ) -> None:
-    """Replace the open claim, if any: an initiative has one at a time."""
+    """Void and reissue the open claim if the amount owed changed; e-mail the owner."""
     open_claims = queries.list_outstanding_claims(session, initiative)
     claimed = sum(claim.outstanding for claim in open_claims)
     ore = rules.revise_claim(claimed, owed_before, queries.get_account(session, initiative).owed)

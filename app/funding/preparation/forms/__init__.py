@@ -159,7 +159,10 @@ class LinkOpinionForm(StanceForm, forms.ConfirmForm):
     """An opinion that is written and sent in one step, through a personal link."""
 
     def add_domain_error(self, error: DomainError) -> None:
-        """Only somebody who is logged in can vouch for a number that looks like a personnummer."""
+        """Add the error, with another message for a personnummer.
+
+        Only somebody who is logged in can vouch for a number that looks like one.
+        """
         if error.code == "opinion.personal_number":
             error = DomainError("opinion.number_by_link", field=error.field, **error.details)
         super().add_domain_error(error)

@@ -73,6 +73,7 @@ class MeetingPositionForm(PositionForm, InlineConflictForm):
         return bool(self.version.raw_data)
 
     def validate(self, extra_validators: Any = None) -> bool:
+        """Validate, and refuse an amount unless the stance is a partial grant."""
         is_valid = bool(super().validate(extra_validators))
         if self.ore.data and STANCE_BY_WORD.get(self.stance.data or "") is not Stance.GRANT_IN_PART:
             self.ore.errors = [

@@ -39,6 +39,7 @@ def _show_refusal(error: _RefusedLinkError) -> ViewResponse:
 
 @pages.after_request
 def _keep_url_private(response: Response) -> Response:
+    """Keep the token in the URL out of referrer headers and search engines."""
     # Not "no-referrer": the CSRF check needs the origin.
     response.headers["Referrer-Policy"] = "strict-origin"
     response.headers["X-Robots-Tag"] = "noindex, nofollow"
@@ -46,6 +47,7 @@ def _keep_url_private(response: Response) -> Response:
 
 
 def _require_valid_link(token: str) -> links.LinkAccess:
+    """Return a link's access; refuse an invalid link or a confidential application."""
     link = links.resolve_link(db.session(), token)
     if link is None:
         raise _RefusedLinkError
@@ -105,5 +107,6 @@ def opinion(token: str) -> ViewResponse:
 @pages.get("/bilaga/<int:file_id>")
 @requires(PUBLIC)
 def attachment(token: str, file_id: int) -> ViewResponse:
+    """Download an attachment through a personal link, unless it is withheld."""
     files, _ = links.list_files(db.session(), _require_valid_link(token).round)
     return download_stored(db.or_404({file.id: file.file_version for file in files}.get(file_id)))

@@ -142,6 +142,7 @@ def group_meeting(meeting_id: int) -> ViewResponse:
 
 
 def _save_meeting(session: Session, *, form: GroupMeetingForm, **values: Any) -> None:
+    """Save the meeting and each posted position; raise if any position is invalid."""
     opinions.save_meeting(session, **values)
     for position in form.submitted_positions:
         application = position.round.application
@@ -160,6 +161,7 @@ def _save_meeting(session: Session, *, form: GroupMeetingForm, **values: Any) ->
 
 
 def _redirect_after_saving(meeting: GroupMeeting) -> ViewResponse:
+    """Redirect to the meeting, or on request store its report and redirect there."""
     if request.form.get("do") != "report":
         return flash_and_redirect("Mötet är sparat.", ".group_meeting", meeting_id=meeting.id)
     file, form = meeting.file_version, Form()

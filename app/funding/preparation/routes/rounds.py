@@ -177,6 +177,7 @@ def preparation_close(application: Application, access: Access) -> ViewResponse:
 
 @routes.application_view(f"{_PAGE}/begar-igen", HANDLE_APPLICATION, routes.POST)
 def preparation_request_again(application: Application, access: Access) -> ViewResponse:
+    """Resend the request for opinions to the members who have not answered."""
     form = Form()
     if count := form.run_for_result(
         services.resend_opinion_request, actor=require_actor(), application_id=application.id

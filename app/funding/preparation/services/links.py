@@ -49,7 +49,10 @@ def list_unanswered_seats(session: Session, round_: Preparation) -> list[SeatRow
 
 
 def issue_link(session: Session, round_: Preparation, seat: SeatRow) -> str:
-    """Create a link for one e-mail, and return the paragraph that carries it."""
+    """Return an e-mail paragraph with a new personal link, or with a login link.
+
+    A confidential application or a closed login gets no personal link.
+    """
     application = round_.application
     if queries.is_confidential(session, application) or queries.has_closed_login(
         session, seat.person_id
@@ -71,7 +74,10 @@ def issue_link(session: Session, round_: Preparation, seat: SeatRow) -> str:
 
 
 def check_request(session: Session, application: Application, body_ids: Sequence[int]) -> SendCheck:
-    """Check the request for opinions that these groups would get; see ``issue_link``."""
+    """Run the pre-send e-mail check for a request for opinions to these groups.
+
+    See ``issue_link`` for who gets a personal link.
+    """
     person_ids = {
         seat.person_id
         for seat in organisation.list_all_seats_on(session, clock.today())
@@ -137,7 +143,10 @@ def submit_opinion(
     ground: Ground | None,
     **values: Any,
 ) -> None:
-    """Save and send in one step; takes the values and raises the errors of ``save_opinion``."""
+    """Save and lock an opinion, or with ``ground`` a recusal, for a link holder.
+
+    It takes the values and raises the errors of ``save_opinion``.
+    """
     common: dict[str, Any] = {"actor": holder, "opinion_id": opinion.id}
     opinions.save_opinion(session, **common, version=opinion.version_id, ground=ground, **values)
     session.flush()

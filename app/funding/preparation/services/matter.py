@@ -100,7 +100,7 @@ class ApplicationMatter(Matter):
         return self._to_matter_ruling(self._to_application_ruling(MatterRuling(verdict, terms)))
 
     def check_ruling(self, ruling: MatterRuling) -> None:
-        """Also refuse amounts for lines that are no longer applied for."""
+        """Raise if the ruling is invalid, outdated or not allowed as a revision."""
         application_ruling = self._to_application_ruling(ruling)
         if not self._to_matter_ruling(application_ruling).has_same_effect(ruling):
             raise DomainError("matter.outdated")
@@ -150,6 +150,7 @@ class ApplicationMatter(Matter):
         self.session.refresh(self.application, with_for_update={"of": Application})
 
     def call_up(self, actor: Actor, meeting_id: int) -> None:
+        """Store the brief, and put the application on a meeting's agenda with its papers."""
         session, application = self.session, self.application
         brief = agenda.make_brief_paper(session, actor, application)
         agenda.put_on_agenda(
@@ -162,7 +163,10 @@ class ApplicationMatter(Matter):
         )
 
     def on_placed(self, actor: Actor | None, held_on: date) -> None:
-        """Move the application onto the agenda; open completions were checked beforehand."""
+        """Note the meeting date, close a finished round and mark it as on the agenda.
+
+        Open completions were checked beforehand.
+        """
         if proposal := queries.find_proposal(self.session, self.application.id):
             proposal.meeting_on = held_on
         if self._has_group_position():
@@ -197,6 +201,7 @@ class ApplicationMatter(Matter):
     def on_adopted(
         self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
     ) -> None:
+        """Record the §, apply its ruling, and void releases that no longer fit."""
         paragraph = decisions.record_paragraph(self.session, self.application, signed, counts=True)
         self.on_placed(actor, signed.meeting_on)
         decisions.apply_ruling(

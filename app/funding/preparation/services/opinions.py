@@ -120,7 +120,7 @@ def save_opinion(
 def send_opinion(
     session: Session, *, actor: Actor | LinkHolder, opinion_id: int, version: int
 ) -> Opinion:
-    """Send and lock a saved opinion, which reveals the others' opinions (rule PREP).
+    """Lock a saved opinion and notify the office; the others' become visible (PREP).
 
     Raises:
         DomainError: ``opinion.changed``; as :func:`save_opinion`, and on ``stance``, ``ore`` or
@@ -152,7 +152,7 @@ def recuse(
     ground: Ground | None,
     text: str = "",
 ) -> Opinion:
-    """Declare that the organisation is recused: no opinion, with its ground (rule K12, rule K13).
+    """Lock the opinion as a recusal, and notify the office (rule K12, rule K13).
 
     Raises:
         DomainError: ``opinion.changed``, ``opinion.ground_missing`` on ``ground``; else as
@@ -209,6 +209,7 @@ def _get_represented_member_ids(
 def _get_writable_opinion(
     session: Session, actor: Actor | LinkHolder, opinion_id: int
 ) -> tuple[Opinion, Application]:
+    """Return opinion and application; raise if not the actor's, locked or closed."""
     opinion = queries.get_opinion(session, opinion_id)
     preparation = queries.get_round(session, opinion.preparation_id)
     if opinion.member_organisation_id not in _get_represented_member_ids(
@@ -409,7 +410,7 @@ def remove_matter(
 
 
 def leave_meeting(preparation: Preparation) -> None:
-    """Remove a round that ends undiscussed from the group's upcoming meeting."""
+    """Detach a round from an upcoming meeting, unless it has notes or a position."""
     meeting = preparation.meeting
     was_discussed = preparation.notes or preparation.position
     if meeting is not None and meeting.held_on >= clock.today() and not was_discussed:
@@ -457,6 +458,7 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
 def _get_or_open_report_cases(
     session: Session, actor: Actor, meeting: GroupMeeting, version: FileVersion
 ) -> list[int]:
+    """Return the case ids to register a report in; open a case if there is none."""
     case_ids = {
         get_case_id(round_.application)
         for round_ in queries.list_meeting_rounds(session, meeting.id)

@@ -80,7 +80,7 @@ def resend_opinion_request(session: Session, *, actor: Actor, application_id: in
 def notify_group_of_withdrawal(
     session: Session, *, application: Application, preparation: Preparation
 ) -> None:
-    """E-mail the group's members that the application has been withdrawn."""
+    """E-mail the group about a withdrawal, unless no opinions were requested."""
     if preparation.meeting_only:
         return
     email = render_email(
@@ -280,7 +280,7 @@ def set_position(
 def close_round(
     session: Session, *, actor: Actor | None, application_id: int, is_on_agenda: bool = False
 ) -> Application:
-    """End the preparation: the application is ready for the board.
+    """Close the round, revoke its links and mark the application ready for the board.
 
     Raises:
         DomainError: ``preparation.none_open``; ``transition.blocked`` without the group's

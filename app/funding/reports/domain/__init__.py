@@ -89,12 +89,12 @@ class Period:
 
     @property
     def name(self) -> str:
-        """Return what kind of report it is."""
+        """The Swedish name of the kind: "Slutrapport" or "Lägesrapport"."""
         return "Slutrapport" if self.final else "Lägesrapport"
 
     @property
     def title(self) -> str:
-        """Return what tells it from the initiative's other reports."""
+        """The Swedish title, numbered for a progress report: "Lägesrapport 2"."""
         if self.state is ReportState.BEFORE:
             return "Tidigare rapporter"
         return self.name if self.final else f"{self.name} {self.number}"
@@ -108,12 +108,12 @@ class Period:
 
     @property
     def unsent(self) -> bool:
-        """Say whether no version of it has come."""
+        """Whether the report is not begun, or is still a first draft."""
         return self.state in {None, ReportState.DRAFT}
 
     @property
     def owed(self) -> bool:
-        """Say whether the association waits for it."""
+        """Whether the report is unsent, or has been returned for changes."""
         return self.unsent or self.state is ReportState.RETURNED
 
     def is_late(self, today: date) -> bool:

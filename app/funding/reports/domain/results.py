@@ -51,10 +51,12 @@ class Bar:
 class ParticipantResults:
     """Participants by initiative and in all; None is a group that is hidden."""
 
+    # The counts per column, by initiative id.
     lines: Mapping[int, Counted]
     whole: Counted
     reasons: Sequence[Bar]
     referrers: Sequence[Bar]
+    # The smallest group that may be shown (rule SMALL).
     least: int
 
     @property

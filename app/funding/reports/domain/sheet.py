@@ -120,7 +120,7 @@ class Sheet:
 
     @cached_property
     def goals(self) -> dict[str, Mapping[str, Any]]:
-        """Return the agreement's goals by the beginning of their fields' names."""
+        """The agreement's goals, keyed by the prefix of their field names."""
         return {
             f"goal-{_hash_key(goal['goal'], goal.get('indicator'), goal.get('target'))}": goal
             for goal in self.agreed_goals
@@ -129,12 +129,12 @@ class Sheet:
 
     @cached_property
     def used_before(self) -> dict[tuple[str, int], int]:
-        """Return what the report before said was used."""
+        """The öre used per (cost, year) according to the previous report."""
         return map_used_by_line(self.earlier[-1]) if self.earlier else {}
 
     @cached_property
     def lines(self) -> dict[str, GrantedLine]:
-        """Return the lines so far by field; one that money was used on stays when it is moved."""
+        """The budget lines to report on, by field name, including emptied ones once used."""
         granted = {
             key: 0
             for key, ore in (*self.used_before.items(), *map_used_by_line(self.sent).items())
@@ -149,12 +149,12 @@ class Sheet:
 
     @property
     def forecast_year(self) -> int:
-        """Return the year that is not over when the period is."""
+        """The period's last year, or the next one if it ends on 31 December."""
         return self.year + (self.period.ends_on == date(self.year, 12, 31))
 
     @property
     def texts(self) -> Mapping[str, Question]:
-        """Return what is answered in running text."""
+        """The free-text questions by field name, for a final or a progress report."""
         return _FINAL if self.period.final else _PROGRESS
 
     @cached_property
@@ -214,7 +214,7 @@ class Sheet:
 
     @property
     def suggestions(self) -> dict[str, str]:
-        """Return what the first report begins with: the measures that its goals name."""
+        """The first report's initial answers: a suggested measure for each goal."""
         return {
             f"{key}-measure": measure
             for key, goal in self.goals.items()
@@ -232,11 +232,11 @@ class Sheet:
         return self.answers.get(name) or 0
 
     def text(self, name: str) -> str:
-        """Return a text that is answered."""
+        """Return a text answer; empty if it is not answered."""
         return self.answers.get(name) or ""
 
     def row(self, name: str) -> list[int]:
-        """Return a row of fields, gender by gender."""
+        """Return a row's numeric answers, one per gender."""
         return [self.count(f"{name}-{gender}") for gender in domain.GENDERS]
 
     @cached_property
@@ -299,7 +299,7 @@ class Sheet:
         ]
 
     def result(self, key: str) -> GoalResult:
-        """Return a goal's result since the start."""
+        """Return a goal's result, computed from the figures or parsed from its text."""
         if measure := self.text(f"{key}-measure"):
             return judging.compute_result(measure, [*self.before, *self.counts], self.choices)
         return judging.parse_result(self.text(f"{key}-result"))
@@ -362,7 +362,10 @@ def _check_new_answered(sheet: Sheet) -> Iterator[DomainError]:
 
 
 def _check_flow(sheet: Sheet) -> Iterator[DomainError]:
-    """Check that no more end than were there, now or in a later report (rule FLOW)."""
+    """Check that no more end than were there, and the owner's own totals (rule FLOW).
+
+    Later reports are checked too, since a correction changes their opening numbers.
+    """
     rows = sheet.rows
     for index, (gender, gender_label) in enumerate(domain.GENDERS.items()):
         ongoing, ended, field = rows["ongoing"][index], rows["ended"][index], f"ended-{gender}"
@@ -439,6 +442,7 @@ def _check_goal(sheet: Sheet, key: str) -> Iterator[DomainError]:
 
 
 def _check_forecast(sheet: Sheet) -> Iterator[DomainError]:
+    """Yield an error if the forecast is below what is already used that year."""
     year = sheet.forecast_year
     used_ore = sum(sheet.count(name) for name, line in sheet.lines.items() if line.year == year)
     if "forecast" in sheet.questions and sheet.answers.get("forecast", used_ore) < used_ore:

@@ -46,7 +46,7 @@ class Schedule:
         return self.periods[number - 1]
 
     def until(self, as_of: date | None) -> "Schedule":
-        """Return it without the reports whose periods end after a day."""
+        """Return a copy without the rows of reports that end after a date."""
         rows = {
             number: row for number, row in self.rows.items() if row.ends_on <= (as_of or date.max)
         }
@@ -59,12 +59,12 @@ class Schedule:
 
     @property
     def owed(self) -> Period | None:
-        """Return the report that the owner is to send next."""
+        """The first report that is unsent or returned, or None."""
         return next((period for period in self.periods if period.owed), None)
 
     @property
     def sent(self) -> dict[int, ReportVersion]:
-        """Return the latest version of each report that has one."""
+        """The latest sent version of each report, by report number."""
         return {number: row.versions[-1] for number, row in self.rows.items() if row.versions}
 
     @property
@@ -213,6 +213,7 @@ def map_used_by_final_report(
 def _list_writers(
     session: Session, initiative_rows: Sequence[Initiative]
 ) -> dict[int, list[Collaborator]]:
+    """Map initiative ids to the owner's collaborator rows that may write or submit."""
     sides = initiatives.list_owner_sides(session, initiative_rows)
     people = {key: {row.person_id for row in side} for key, side in sides.items()}
     initiative_ids = {
@@ -458,6 +459,7 @@ def map_reported_figures(
 def _group_figures_by_initiative(
     all_schedules: Sequence[Schedule], counts: Mapping[int, Sequence[FigureCount]], year: int
 ) -> dict[int, list[FigureCount]]:
+    """Map individual initiatives with a report for the year to all their figures."""
     return {
         report_schedule.initiative.id: [
             count for version in report_schedule.sent.values() for count in counts[version.batch_id]
@@ -478,10 +480,12 @@ def list_unreported_names(all_schedules: Sequence[Schedule], year: int) -> list[
 
 
 def _closes_year(period: Period) -> bool:
+    """Return whether a report is final or ends on 31 December."""
     return period.final or period.ends_on == date(period.ends_on.year, 12, 31)
 
 
 def _get_settled_until(report_schedule: Schedule, sent: Sequence[Period]) -> date:
+    """Return the last day covered by consecutively accepted reports; max if final."""
     accepted = [*takewhile(lambda period: report_schedule.sent[period.number].accepted_at, sent)]
     if not accepted:
         return report_schedule.initiative.starts_on - timedelta(days=1)

@@ -55,7 +55,7 @@ def build_sheet(session: Session, schedule: Schedule, number: int) -> Sheet:
 
 
 def _list_usable_lines(session: Session, initiative: Initiative) -> list[GrantedLine]:
-    """Return what the owner may use on each line."""
+    """List the öre per line: granted, adjusted by the office's moves and releases."""
     ore = Counter(
         {
             (line.text, line.year): line.ore

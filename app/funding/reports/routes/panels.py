@@ -140,6 +140,7 @@ def build_public_panel(session: Session, initiative: Initiative) -> InitiativePa
 
 
 def _build_panel(totals: InitiativeResults | None) -> InitiativePanel | None:
+    """Build the results panel; with small groups hidden, omit reasons and goal texts."""
     if totals is None:
         return None
     # An owner's text about a goal can identify a few people, which no program can detect.

@@ -299,6 +299,7 @@ def validate_ruling(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> None:
 
 
 def _validate_partial_grant(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> None:
+    """Refuse unless the amounts are valid, above zero and less than applied for."""
     if not can_be_granted_in_part(lines):
         raise DomainError("change.whole", field="kind")
     for error in check_amounts(lines, ruling.amounts).values():
@@ -349,7 +350,7 @@ class Matter:
 
     @property
     def new_end(self) -> date | None:
-        """Return the last day that a change asks for, when it is another than holds."""
+        """The end date that a change asks for; None if it is unchanged or no change."""
         return self.ends_on if self.change and self.change.before.ends_on != self.ends_on else None
 
 
@@ -585,6 +586,6 @@ OUTCOME_SENTENCES = {
 
 
 def summarize_ruling(ruling: Ruling) -> str:
-    """Return a ruling in a line: "Bevilja till en del, 300 000 kr"."""
+    """Summarise a ruling in one line: "Bevilja delvis, 300 000 kr"."""
     amount = f", {money.format_kronor(ruling.total)}" if ruling.total else ""
     return f"{DECISION_WORDS[ruling.kind]}{amount}"

@@ -45,13 +45,16 @@ class FrameYear:
     elsewhere: int  # reserved for others that are being prepared, those on agendas left out
     on_agenda: int
     here: int
+    # The frame less what is decided and reserved.
     room: int | None
+    # What is left if every proposal on an agenda is granted.
     if_agenda: int | None
+    # What is left if the application being viewed is granted too.
     if_here: int | None
 
     @property
     def warning(self) -> str:
-        """Return in a word what to look out for, or nothing (rule FRAME)."""
+        """A Swedish warning if the frame is missing, exceeded or short (rule FRAME)."""
         if self.frame is None:
             return "Ram saknas" if self.decided or self.on_agenda or self.here else ""
         if self.room is not None and self.room < 0:

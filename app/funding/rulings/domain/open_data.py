@@ -15,7 +15,7 @@ CURRENCY = "SEK"
 
 
 def is_amount_in_text(ore: int, text: str) -> bool:
-    """Return whether a text states an amount, and not just a longer one with its digits."""
+    """Return whether a text states exactly this amount; always true for zero."""
     digits_pattern = r"\s?".join(format_kronor(abs(ore), unit=False).split())
     return not ore or bool(re.search(rf"(?<!\d)(?<!\d\s){digits_pattern}(?!\s?\d)", text))
 

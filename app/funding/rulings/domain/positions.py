@@ -29,12 +29,15 @@ class Position:
         return describe_position(self.group, self.stance, self.ore)
 
     def differs_from(self, ruling: Ruling) -> bool:
-        """Compare the verdict and the total, which is all that a position holds as facts."""
+        """Return whether a ruling has another verdict or total than this position."""
         return ruling.kind is not _KINDS[self.stance] or self.ore not in {None, ruling.total}
 
 
 def draft_proposal(position: Position | None, lines: Sequence[AppliedLine]) -> Ruling:
-    """Return what a first proposal starts from. A total is never split over lines or years."""
+    """Draft a ruling from a group's position; a full grant if there is none.
+
+    A partial amount is never split over lines or years.
+    """
     applied = get_full_amounts(lines)
     if position is None or position.stance is Stance.GRANT:
         return Ruling(DecisionKind.GRANT, applied)

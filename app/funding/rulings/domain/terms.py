@@ -35,6 +35,7 @@ def _get_partial_grant_cells(lines: Sequence[AppliedLine]) -> dict[domain.Cell, 
 
 
 def list_fields(matter: Matter, lines: Sequence[AppliedLine]) -> tuple[TermField, ...]:
+    """List a §'s input fields for a ruling: amounts, end date, conditions and reasons."""
     texts = {line.position: line.text if len(lines) > 1 else "Belopp" for line in lines}
     amounts = [
         TermField(

@@ -95,7 +95,7 @@ def find_proposal(session: Session, application_id: int) -> ApplicationDecision 
 
 
 def find_decision(session: Session, application_id: int) -> ApplicationDecision | None:
-    """Return what the board decided in the present round, or None; see ``record_id`` for effect."""
+    """Return the current round's decision, or None; it may not be in effect yet."""
     return find_ruling_row(session, application_id, Stage.DECISION)
 
 
@@ -290,7 +290,7 @@ def find_sent_letter(session: Session, application_id: int) -> models.DecisionLe
 
 
 def select_granted_by_year() -> Select[*tuple[Any, ...]]:
-    """Select the öre that granting rulings sum to, by year."""
+    """Select the öre per year of all granting rows, including proposals and superseded."""
     return (
         select(models.GrantLine.year, func.sum(models.GrantLine.ore))
         .join(ApplicationDecision, ApplicationDecision.id == models.GrantLine.decision_id)
@@ -300,6 +300,7 @@ def select_granted_by_year() -> Select[*tuple[Any, ...]]:
 
 
 def select_granted_years() -> Select[*tuple[int]]:
+    """Select the year of each grant line in effect, one row per line."""
     return select(models.GrantLine.year).join(ApplicationDecision).where(IN_EFFECT)
 
 

@@ -16,6 +16,7 @@ from app.kernel.database import db
 
 
 def list_decision_letters(session: Session, case_ids: Sequence[int]) -> list[LetterRow]:
+    """List each attested § in these cases with its applicant and any letter's send time."""
     latest_decision = (
         select(func.max(ApplicationDecision.id))
         .where(RecordedDecision.record_id == CARRYING_RECORD)

@@ -29,6 +29,7 @@ def list_money_violations(session: Session, application: Application) -> list[tu
 
 
 def _check_application(session: Session, application: Application) -> Iterator[tuple[str, str]]:
+    """Yield violations of the granted sum (I1) and of an offered agreement's (I2)."""
     decided = sum(queries.sum_granted_by_year(session, [application.id]).values())
     granted = application.granted_ore or 0
     if granted != decided:
@@ -43,6 +44,7 @@ def _check_application(session: Session, application: Application) -> Iterator[t
 
 
 def _check_initiative(session: Session, initiative: Initiative) -> Iterator[tuple[str, str]]:
+    """Yield years agreed above the grant, and unclaimed excess payments (I2)."""
     granted = queries.sum_granted_by_year(
         session, initiative_queries.list_application_ids(initiative)
     )

@@ -21,7 +21,7 @@ _GRANTED = Application.outcome.in_(domain.GRANTED) & ~Application.moved_in
 
 
 def list_grant_years(session: Session) -> list[int]:
-    """Return the years in which anything was granted, the latest first."""
+    """List the years with a granting decision, except imported ones, latest first."""
     year = extract("year", Application.decided_on)
     rows = session.scalars(select(year).where(_GRANTED).distinct().order_by(year.desc()))
     return [int(grant_year) for grant_year in rows]
@@ -140,6 +140,7 @@ def _is_publishable(
 def _get_publishable_amount(
     ore: int, application: Application, masked_texts: Mapping[Application, str]
 ) -> int | None:
+    """Return the amount, or None if the § is masked and no longer states it."""
     return (
         ore
         if application not in masked_texts or is_amount_in_text(ore, masked_texts[application])
@@ -148,6 +149,7 @@ def _get_publishable_amount(
 
 
 def _is_name_public(application: Application, masked_texts: Mapping[Application, str]) -> bool:
+    """Return whether no masked § hides its name or applicant, or its predecessors'."""
     names = (application.name, application.organisation)
     earlier = application.extends if masked_texts else None
     return all(_is_publishable(name, application, masked_texts) for name in names) and (

@@ -40,7 +40,7 @@ def remove_frame(session: Session, *, actor: Actor | None, frame: FundFrame) -> 
 def write_frame(
     session: Session, *, actor: Actor | None, year: int, ore: int | None, source: str, version: int
 ) -> FundFrame:
-    """Write what the year's budget leaves for initiatives, in öre, and where that was decided.
+    """Create or update a year's frame in öre, and log it, even if a budget is adopted.
 
     Raises:
         DomainError: on ``year`` or ``ore``.

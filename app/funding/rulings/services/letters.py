@@ -59,9 +59,7 @@ def _get_unquoted_reasons(context: Context, row: ApplicationDecision) -> str:
 
 
 def send_letter(session: Session, *, actor: Actor, application_id: int) -> DecisionLetter:
-    """Store the decision letter, register it as outgoing and e-mail it to the applicant.
-
-    A rejected application is closed by its letter.
+    """Store, register and e-mail the decision letter; close a rejected application.
 
     Raises:
         DomainError: ``agreement.nothing_decided``; ``agreement.letter_sent`` the second time.

@@ -76,10 +76,11 @@ def revise_decision(
     clauses: Sequence[str],
     cause: str,
 ) -> ApplicationDecision:
-    """Replace the latest decision in effect with ``ruling``, which ``paragraph`` now carries.
+    """Replace the decision in effect, and adjust agreement, initiative and payments.
 
-    ``clauses`` are that §'s att-satser after any rättelse. ``cause`` is shown to the applicant and
-    the public: "Rättelse 1 av § 5". The old decision keeps its letter, and a new letter is due.
+    ``paragraph`` now carries ``ruling``, and ``clauses`` are its att-satser after any rättelse.
+    ``cause`` is shown to the applicant and the public: "Rättelse 1 av § 5". The old decision keeps
+    its letter, and a new letter is due.
 
     Raises:
         DomainError: see :func:`check_revision`.
@@ -176,6 +177,7 @@ def _get_terms(decision: ApplicationDecision) -> Ruling:
 
 
 def _check_still_postponed(session: Session, application: Application) -> None:
+    """Raise if a tabled or referred application has moved on or awaits a completion."""
     awaits_completion = (
         application_queries.find_open_completion_request(session, application.id) is not None
     )
@@ -186,7 +188,10 @@ def _check_still_postponed(session: Session, application: Application) -> None:
 def _check_signed(
     session: Session, application: Application, current: ApplicationDecision, ruling: Ruling
 ) -> None:
-    """Allow only what one party can do to a signed agreement: pay less than it says."""
+    """Raise unless the ruling keeps or lowers a signed agreement's amounts, and no more.
+
+    Paying less is all that one party can do alone to a signed agreement.
+    """
     if ruling.kind not in OUTCOMES:
         raise DomainError("revision.signed_postponed")
     is_granted = ruling.kind in GRANTING
@@ -205,6 +210,7 @@ def _check_signed(
 
 
 def _changes_more_than_money(session: Session, application: Application) -> bool:
+    """Return whether a change or extension also altered the owner or the period."""
     if change := application.form.change:
         after = queries.get_grant_after_change(session, application, change)
         return replace(after, lines=()) != replace(change.before, lines=())
@@ -227,6 +233,7 @@ def _revives(application: Application, current: ApplicationDecision, ruling: Rul
 
 
 def _check_change_is_current(session: Session, application: Application) -> None:
+    """Raise if the initiative cannot be changed, or has changed since this was begun."""
     if application.extends is None:
         return
     current = in_force.find_in_force_in_chain(session, application)
@@ -253,6 +260,7 @@ def _check_later_changes(session: Session, application: Application, *, is_revok
 
 
 def _supersede(session: Session, decision: ApplicationDecision, *, is_signed: bool) -> None:
+    """Mark a decision as superseded, noting its § and whether it was signed for."""
     agreed = queries.find_agreed_decision(session, decision.application_id)
     decision.signed_for = is_signed and agreed is decision
     decision.stage = Stage.SUPERSEDED
@@ -296,6 +304,7 @@ def _update_application(
     *,
     is_signed: bool,
 ) -> None:
+    """Set the application's outcome, amount and state from a revised decision."""
     application = decision.application
     was_decided, is_decided = application.outcome is not None, decision.kind in OUTCOMES
     if not (was_decided or is_decided):

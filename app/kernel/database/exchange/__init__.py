@@ -96,12 +96,14 @@ class Format:
     name: str
     noun: str  # in Swedish, with its article: "sammanträdet"
     title: str
+    # The description in the JSON Schema.
     about: str
     key: str
     root: FilePart
     parts: dict[str, FilePart | Parts]
     links: Mapping[type[Any], Reference]
     lists: tuple[ListedRows, ...]
+    # JSON keys that differ from the column name, by column name.
     names: Mapping[str, str] = field(default_factory=dict)
     later: dict[str, int] = field(default_factory=dict)
 
@@ -133,6 +135,7 @@ class Format:
         )
 
     def _json_key(self, part: FilePart, column: Column[Any], link: Reference | None) -> str:
+        """Return a column's key in the file; a foreign key loses its ``_id`` suffix."""
         if column.name in self.names or link is None:
             return self.names.get(column.name, column.name)
         stem = column.name.removesuffix("_id")
@@ -369,6 +372,7 @@ class RowReference(Reference):
         return exporter.get_position(self._model, row_id)
 
     def check_in_file(self, context: ValidationContext, container: Json, value: Any) -> str | None:
+        """Return an error message if the referenced list has no such key or position."""
         if self._by:
             is_known = value in context.positions_by_key(self._name, self._by)
             return None if is_known else f"väntade någon som står i $.{self._name}."

@@ -50,6 +50,7 @@ class Exporter:
         self._load(file_format.parts, [root])
 
     def _load(self, parts: Parts, parents: Iterable[Any]) -> None:
+        """Load and index the parents' rows of each part, and recursively their children."""
         for part in exchange.flatten_parts(parts):
             column = getattr(part.model, part.parent)
             parent_keys = {getattr(row, part.through) for row in parents}
@@ -98,6 +99,7 @@ class Exporter:
         )
 
     def _include(self, name: str, *, has_value: bool) -> bool:
+        """Decide whether to write a column or part, raising the file's version if so."""
         since = self._format.later.get(name, 1)
         if since > 1 and not has_value:
             return False
@@ -218,7 +220,7 @@ def parse_file(
 
 
 def _check_format_and_version(file_format: Format, name: Any, version: Any) -> None:
-    """Reject another format or a newer version first, since any further errors would be noise."""
+    """Reject a file of another format or a newer version; other errors would be noise."""
     if name != file_format.name:
         actual = json.dumps(name, ensure_ascii=False)[:80]
         message = f"väntade {json.dumps(file_format.name)}, fann {actual}."
@@ -384,6 +386,7 @@ class Importer:
         return self.root
 
     def _run(self) -> None:
+        """Create the listed rows, the ``first`` parts, the root, then the other parts."""
         file_format = self._format
         for listed in file_format.lists:
             listed.import_all(self)
@@ -436,10 +439,12 @@ class Importer:
                 self._queue.append((part, container[name], parent))
 
     def _drain(self) -> None:
+        """Create the rows of every queued part, including those queued meanwhile."""
         while self._queue:
             self._create_rows(*self._queue.popleft())
 
     def _create_rows(self, part: FilePart, part_json: Any, parent: Any) -> None:
+        """Create one part's rows under a parent, and queue or create their children."""
         if part.only:
             part_json = [{part.only: row_json} for row_json in part_json]
         elif part.keyed:

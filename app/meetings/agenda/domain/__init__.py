@@ -225,7 +225,10 @@ def last_summons_day(meeting_day: date, summons_days: int) -> date:
 
 
 def is_agenda_shared(state: MeetingState, calendar_sequence: int) -> bool:
-    """Return whether people outside the office may read the agenda; not a draft (rule O5)."""
+    """Return whether people outside the office may read the agenda (rule O5).
+
+    An unsent or cancelled meeting's agenda is shared only if a summons was sent earlier.
+    """
     if state in UNSENT | {MeetingState.CANCELLED}:
         return calendar_sequence > 0  # a cancellation followed a summons, which is still read
     return True

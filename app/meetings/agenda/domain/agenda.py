@@ -144,6 +144,7 @@ def build_standing_items(lines: str, previous_meeting: str) -> tuple[StandingIte
 
 
 def _build_standing_item(heading: str, previous_meeting: str) -> StandingItem:
+    """Build a standing item, deriving its part, kind and proposal from the heading."""
     standing = classify_standing_heading(heading)
     is_information = standing is StandingPart.NONE and heading.casefold().startswith(
         ("inform", "rapport")
@@ -197,7 +198,7 @@ def update_previous_minutes_clause(
 
 
 def index_for_new_item(headings: Sequence[str], closing_headings: Sequence[str]) -> int:
-    """Return the index before which a new item goes: ahead of the fixed items at the end."""
+    """Return the index for a new item: before the closing items at the agenda's end."""
     closing = {heading.casefold() for heading in closing_headings}
     index = len(headings)
     while index and headings[index - 1].casefold() in closing:
@@ -235,6 +236,7 @@ def compute_item_labels(
 
 
 def _labels_after_summons(sent_labels: Sequence[str]) -> tuple[str, ...]:
+    """Keep the numbers in the summons, and give each item added since a free letter."""
     used_labels = set(sent_labels)
     previous_label = next(
         label for label in sent_labels if label

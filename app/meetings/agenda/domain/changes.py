@@ -79,12 +79,14 @@ def _is_same_part(old: Any, new: Any) -> bool:
 
 
 def _describe_time_changes(old: Mapping[str, str], new: Mapping[str, str]) -> Iterable[str]:
+    """Yield a sentence for each change of day, time, place, details or meeting link."""
     for name, sentence in _TIME_PARTS:
         if old.get(name, "") != new.get(name, ""):
             yield sentence.format(old=old.get(name) or "—", new=new.get(name) or "—")
 
 
 def _describe_item_changes(old: Context, new: Context) -> Iterable[str]:
+    """Yield a sentence for each new, changed or removed item, and one for a new order."""
     old_items, new_items = _map_items_by_id(old), _map_items_by_id(new)
     for item_id, item in new_items.items():
         title = f"Ärende {item['nr']}, {item['rubrik']}"
@@ -101,6 +103,7 @@ def _describe_item_changes(old: Context, new: Context) -> Iterable[str]:
 
 
 def _inflect_changed(parts: Sequence[str]) -> str:
+    """Return "är ändrad", inflected to agree with the names of the changed parts."""
     if parts[1:] or parts[0] in {"bilagorna", "punkterna"}:
         return "är ändrade"
     return "är ändrat" if parts[0].endswith(("et", "beslut")) else "är ändrad"
@@ -112,6 +115,7 @@ def _describe_convened_changes(old: Context, new: Context) -> Iterable[str]:
 
 
 def _describe_annex_changes(old: Context, new: Context) -> Iterable[str]:
+    """Yield a sentence if the annexes that belong to no item have changed."""
     key = "ovriga_bilagor"
     if key in old and key in new and old[key] != new[key]:
         yield "Bilagorna utan ärende är ändrade."

@@ -23,7 +23,11 @@ def split_headings(text: str) -> tuple[str, ...]:
 
 
 def _counts_upward(matches: Sequence[re.Match[str]]) -> bool:
-    """Allow gaps only before capitals: "3 nya insatser" and "10 år av samverkan" are no list."""
+    """Return whether two or more leading numbers ascend, as in a numbered list.
+
+    Gaps are allowed only if no heading starts in lower case: "3 nya insatser" and "10 år av
+    samverkan" are not a list.
+    """
     numbers = [tuple(map(int, match["number"].split("."))) for match in matches]
     steps = list(pairwise(numbers))
     has_gaps = any(second[0] - first[0] > 1 for first, second in steps)

@@ -169,7 +169,7 @@ def awaits_minutes(state: MeetingState, last_day: date, today: date) -> bool:
 
 
 def awaits_record(state: MeetingState, last_day: date, today: date) -> bool:
-    """Say whether the meeting's day has passed without a summons in Klubba."""
+    """Return whether the meeting's last day has passed while its summons is unsent."""
     return state in domain.UNSENT and last_day < today
 
 
@@ -235,6 +235,7 @@ class AgendaFacts:
     starts_at: time
     place: str
     items: Sequence[ItemFacts]
+    # The number of regular members who hold a seat on the day of the meeting.
     regulars: int
     without_address: Sequence[tuple[int, str]] = ()  # (person id, name) of those on paper
     changed_since: bool = False
@@ -309,12 +310,17 @@ def _check_has_regulars(facts: AgendaFacts) -> Iterator[Lack]:
 
 
 def _check_paper_recipients(facts: AgendaFacts) -> Iterator[Lack]:
+    """Yield one finding with the number of people who have no e-mail address."""
     if count := len(facts.without_address):
         subject = pluralize(count, "En person", "personer")
         yield Lack(f"{subject} saknar e-postadress och får kallelsen på papper", "invitees")
 
 
 def _check_items(facts: AgendaFacts) -> Iterator[Lack]:
+    """Yield findings on a bare agenda, personnummer in headings and missing proposals.
+
+    An election without a proposal is reported only if it does not name the position either.
+    """
     if not facts.items:
         yield Lack("Dagordningen är tom", "agenda", "missing")
     elif all(item.fixed for item in facts.items):
@@ -331,6 +337,7 @@ def _check_items(facts: AgendaFacts) -> Iterator[Lack]:
 
 
 def _check_changes_since_summons(facts: AgendaFacts) -> Iterator[Lack]:
+    """Yield a finding if someone is unsummoned or the summons is out of date."""
     if facts.state is not _S.SUMMONED:
         return
     unsummoned = facts.unsummoned
@@ -358,6 +365,7 @@ def _check_time_and_place(facts: AgendaFacts) -> Iterator[Lack]:
 
 
 def _check_mentioned_annexes(facts: AgendaFacts) -> Iterator[Lack]:
+    """Yield a finding for each item whose text mentions an annex but that has none."""
     for item in facts.items:
         if not item.has_annex and _NAMES_AN_ANNEX.search(item.text):
             text = f"Ärende {item.label} nämner en bilaga, men ingen fil är tillagd"
@@ -365,6 +373,7 @@ def _check_mentioned_annexes(facts: AgendaFacts) -> Iterator[Lack]:
 
 
 def _check_email_addresses(facts: AgendaFacts) -> Iterator[Lack]:
+    """Yield one finding for each person who has no e-mail address."""
     for person_id, name in facts.without_address:
         text = f"{name} saknar e-postadress och får kallelsen på papper"
         yield Lack(text, f"person:{person_id}")
@@ -390,6 +399,7 @@ def scan_summons(context: Mapping[str, Any]) -> Iterator[SensitiveFinding]:
 
 
 def _scan_annexes(annexes: Any) -> Iterator[SensitiveFinding]:
+    """Yield the annexes' secrecy marks and any personnummer in their titles."""
     for annex in annexes:
         place, where = f"file:{annex.get('sha256', '')}", f"Bilaga {annex['nr']}"
         yield from secrecy_findings(annex.get("sekretess", ""), place=place, where=where)

@@ -109,6 +109,10 @@ def _is_absent_regular(person: SummonedPerson | None) -> bool:
 def _assign_substitutes(
     people_by_id: dict[int, SummonedPerson],
 ) -> tuple[tuple[tuple[int, int], ...], tuple[int, ...]]:
+    """Assign substitutes to absent regulars who have none, updating ``people_by_id``.
+
+    Return the new (substitute, regular) id pairs, and the ids of regulars left without one.
+    """
     served_ids = {person.serves_for for person in people_by_id.values()}
     assignments, unserved = [], []
     absent_regulars = (

@@ -16,6 +16,7 @@ SENT_AGAIN = SummonsRecipient.__tablename__  # what a repeated summons is filed 
 class Addressee(NamedTuple):
     """Somebody who has been summoned. The addresses are folded, and ``sent_to`` is oldest first."""
 
+    # The person's current e-mail address.
     present: str
     sent_to: tuple[str, ...]
     last_message_id: int | None

@@ -243,7 +243,7 @@ def map_case_choices(session: Session, item: AgendaItem | None = None) -> dict[s
 
 
 def list_item_events(session: Session, item: AgendaItem) -> Sequence[AuditEntry]:
-    """Return an item's audit log entries, newest first.
+    """Return an item's latest audit entries, newest first, with autosaves collapsed.
 
     An autosave is included only when the entry before it is another user's.
     """
@@ -380,7 +380,7 @@ def list_author_ids(session: Session, item_id: int) -> Sequence[int]:
 
 
 def list_items_written_by(session: Session, person_id: int, day: date) -> Sequence[AgendaItem]:
-    """Return the items that a person may write for meetings from a day on, the nearest first."""
+    """Return a co-author's items on open agendas from a day on, the nearest first."""
     statement = _select_items_written_by(person_id=person_id, day=day)
     return db.execute(session, statement).scalars().all()
 
@@ -393,7 +393,7 @@ def _select_items_written_by(*, person_id: int, day: date) -> Statement:
 
 
 def list_meetings_to_copy_from(session: Session, meeting: Meeting) -> Sequence[Meeting]:
-    """Return the body's other meetings with an agenda, the latest first."""
+    """Return the body's other meetings that are past the planned state, latest first."""
     has_agenda = Meeting.state != MeetingState.PLANNED
     is_other_meeting = Meeting.body_id == meeting.body_id, Meeting.id != meeting.id
     return list_meetings_where(session, *is_other_meeting, has_agenda)[::-1]

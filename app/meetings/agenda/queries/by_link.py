@@ -36,9 +36,10 @@ def list_link_reader_ids(session: Session, meeting: Meeting) -> set[int]:
 
 
 def list_entitled_person_ids(session: Session, meeting: Meeting) -> set[int]:
-    """Return the ids of the body's members and guests who are entitled to a link.
+    """Return the ids of members and guests entitled to a link; empty once links expire.
 
-    People whose login is closed are left out.
+    A member needs a seat on the meeting's day and, after the meeting, also today. People whose
+    login is closed are left out.
     """
     today = clock.today()
     if today > meeting.hours.last_day + LINK_LIFETIME:

@@ -147,7 +147,7 @@ class Convened(NamedTuple):
 
     @property
     def everybody(self) -> tuple[Convenee, ...]:
-        """Return all of them, each once."""
+        """The people of all four columns, each once."""
         return (*self.regulars, *self.substitutes, *self.others, *self.for_information)
 
 
@@ -268,10 +268,10 @@ class MovedMeeting(NotFound):
 def get_meeting_on(
     session: Session, day: date, body_id: int | None = None, *, lock: bool = False
 ) -> Meeting:
-    """Return the meeting for the day in a URL; a plain date means the board's first.
+    """Return the meeting for a URL's day; raise MovedMeeting if it has been moved.
 
-    With ``body_id`` it is that body's first meeting of the day. ``lock`` keeps others from changing
-    it until the commit.
+    A plain date means the board's first meeting. With ``body_id`` it is that body's first meeting
+    of the day. ``lock`` keeps others from changing it until the commit.
 
     Raises:
         MovedMeeting: when one was to be held that day, and has been moved.
@@ -452,6 +452,7 @@ def list_year_with_next_meeting(
 
 @prepared
 def _select_between_or_coming(*, first: date, last: date, today: date) -> Statement:
+    """Select the meetings in a period, all upcoming ones, and unfinished earlier ones."""
     coming = or_(Meeting.held_on >= today, Meeting.ends_on >= today) & Meeting.state.in_(
         domain.NOT_OVER
     )
@@ -467,7 +468,7 @@ def list_meeting_years(session: Session) -> tuple[int, ...]:
 
 
 def list_meetings_to_summon(session: Session, until: date) -> list[MeetingRow]:
-    """Return the meetings up to a day whose summons is not sent, and all that wait to be opened."""
+    """Return the unsummoned meetings up to a day, and all summoned ones not yet opened."""
     return db.fetch_all(session, MeetingRow, _select_meetings_to_summon(until=until))
 
 

@@ -58,7 +58,7 @@ def _is_still_summoned(
 
 
 def list_replies(session: Session, meeting_id: int) -> tuple[ReplyRow, ...]:
-    """Return everybody who is asked about the meeting, by name, with the answers."""
+    """Return the replies of those who still have a seat or an invitation, by name."""
     regular = aliased(Person)
     statement = (
         select(
@@ -188,7 +188,7 @@ class AheadRow(NamedTuple):
 
 
 def list_upcoming_replies(session: Session, today: date) -> list[AheadRow]:
-    """Return the replies about meetings that have been summoned to and not been held."""
+    """Return the replies to summoned meetings from today on, of people still summoned."""
     return db.fetch_all(session, AheadRow, _select_upcoming_replies(today=today))
 
 

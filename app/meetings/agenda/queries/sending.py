@@ -96,7 +96,10 @@ def load_convened(session: Session, meeting: Meeting) -> Convened:
 def _iter_seated_convenees(
     seats: Iterable[SeatRow], seen_ids: set[int], *, regular: bool
 ) -> Iterator[Convenee]:
-    """Yield each person once; members of a preparatory body count as its regulars."""
+    """Yield the regulars or the substitutes not in ``seen_ids``, and add them to it.
+
+    Members of a preparatory body count as its regulars.
+    """
     for seat in seats:
         is_regular = seat.role in REGULAR_SEATS or seat.role is Role.MEMBER
         if is_regular is not regular or seat.person_id in seen_ids:
@@ -111,6 +114,7 @@ def _iter_seated_convenees(
 def _iter_invited_convenees(
     invited: Iterable[InvitedRow], seen_ids: set[int], part: InviteePart
 ) -> Iterator[Convenee]:
+    """Yield the invitees of one column who are not in ``seen_ids``, and add them to it."""
     for row in invited:
         if row.part is not part or row.person_id in seen_ids:
             continue
@@ -214,6 +218,7 @@ def find_last_summons(
 
 
 def has_sent_from_klubba(session: Session, meeting_id: int) -> bool:
+    """Return whether Klubba itself has sent any summons or cancellation for a meeting."""
     return find_last_summons(session, meeting_id, Summons.outside_on.is_(None)) is not None
 
 
@@ -244,6 +249,7 @@ def get_summons(session: Session, *, meeting_id: int, version: int) -> Summons:
 
 @prepared
 def _select_history(*, meeting_id: int) -> Statement:
+    """Select a meeting's latest audit entries (step 0) and all state changes (step 1)."""
     own_items = select(AgendaItem.id).where(AgendaItem.meeting_id == meeting_id)
     about_items = and_(
         AuditEntry.subject_type == AgendaItem.__tablename__,
@@ -334,7 +340,7 @@ def _has_received_summons(
 
 
 def _newest_message_id() -> ColumnElement[int | None]:
-    """Select a recipient's e-mail: the one to a corrected address, if there is one."""
+    """Select the id of a recipient's newest e-mail: a resent one, else the original."""
     resent = aliased(OutboxMessage)
     newest = (
         select(func.max(resent.id))

@@ -116,6 +116,7 @@ def find_sent_context_json(session: Session, meeting_id: int) -> str | None:
 
 
 def _select_summons_document(meeting_id: int, version: int) -> Select[*tuple[Any, ...]]:
+    """Select the newest summons document up to a version, with its context as JSON."""
     return (
         select(Summons.version, FileVersion.id, cast(FileVersion.data, Text).label("data"))
         .join(FileVersion, FileVersion.id == Summons.file_version_id)
@@ -167,6 +168,7 @@ def _parse_sent_papers(
 
 
 def _parse_convenees(column: Iterable[Mapping[str, str]]) -> tuple[Convenee, ...]:
+    """Parse a column of a summons into convenees that have no id or e-mail address."""
     return tuple(
         Convenee(0, person["namn"], person["roll"], person["organisation"], "", required=True)
         for person in column

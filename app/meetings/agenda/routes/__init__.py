@@ -58,7 +58,7 @@ def may_open(endpoint: str, meeting: Meeting | None = None) -> bool:
 
 
 def redirect_moved_meeting(error: MovedMeeting) -> ViewResponse:
-    """Redirect a URL with a meeting's old day to the same page for its new day."""
+    """Redirect to the same page for a meeting's new day; 404 if the user may not know it."""
     if request.endpoint is None or not _may_follow_move(current_actor(), error.meeting):
         return current_app.make_response(current_app.handle_user_exception(NotFound()))
     values = {**request.args.to_dict(flat=False), **(request.view_args or {})}

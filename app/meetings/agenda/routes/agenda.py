@@ -117,6 +117,7 @@ def order(day: date) -> ViewResponse:
 
 
 def _announce_position(meeting: Meeting, item_id: int) -> None:
+    """Flash the item's new number in the agenda."""
     for row in item_queries.load_agenda(db.session(), meeting.id):
         if row.id == item_id:
             flash(f"”{row.heading}” är nu ärende {row.label}.", "unseen")
@@ -162,6 +163,7 @@ def item(day: date, item_id: int) -> ViewResponse:
 
 
 def _handle_item_form(meeting: Meeting, agenda_item: AgendaItem | None) -> ViewResponse:
+    """Validate and save the item form, or show it again; without an item, create one."""
     form = sheet.build_item_form(agenda_item)
     if form.edit_rows_or_validate():
         saved_item = None
@@ -177,6 +179,7 @@ def _handle_item_form(meeting: Meeting, agenda_item: AgendaItem | None) -> ViewR
 def _save_item(
     session: Session, meeting: Meeting, agenda_item: AgendaItem | None, form: forms.ItemForm
 ) -> AgendaItem:
+    """Update the item from the form, or add a new one if ``agenda_item`` is None."""
     common_kwargs: dict[str, Any] = {"actor": require_actor(), "meeting": meeting}
     if agenda_item is None:
         return agenda_services.add_item(
@@ -194,7 +197,7 @@ def _save_item(
 
 
 def _finish_save(meeting: Meeting, form: forms.ItemForm, item: AgendaItem) -> ViewResponse:
-    """Respond to a saved item, and run the action of the pressed button.
+    """Respond to a saved item, after any upload, move or annex offer in the same form.
 
     The row's buttons save first, so that no text is lost.
     """
@@ -269,6 +272,7 @@ def item_annexes(day: date, item_id: int) -> ViewResponse:
 
 
 def _announce_annexes(form: forms.AnnexForm) -> None:
+    """Flash that the uploaded annexes have been added."""
     is_single = len(form.file.data) == 1
     flash("Bilagan är tillagd." if is_single else "Bilagorna är tillagda.", "unseen")
 

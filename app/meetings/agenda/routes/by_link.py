@@ -45,7 +45,7 @@ def _add_noindex_header(response: Response) -> Response:
 
 
 def _resolve_link(meeting_id: int, token: str) -> tuple[Meeting, Summons, int]:
-    """Return the meeting, its newest summons, and the id of the person whose link it is."""
+    """Return a valid link's meeting, newest summons and owner id; else raise (410)."""
     session = db.session()
     summons = queries.find_last_summons_with_document(session, meeting_id)
     meeting = queries.get_meeting(session, meeting_id) if summons else None
@@ -93,7 +93,7 @@ def papers(meeting_id: int, token: str) -> ViewResponse:
 @pages.get("/bilaga/<int:number>")
 @requires(PUBLIC)
 def annex(meeting_id: int, token: str, number: int) -> ViewResponse:
-    """Download a sent annex by personal link; one that may be secret gives 404."""
+    """Download an annex by personal link and record the opening; 404 if it is withheld."""
     meeting, summons, person_id = _resolve_link(meeting_id, token)
     annex_row = db.or_404(agenda.find_annex_by_number(_split_withheld(meeting, summons)[1], number))
     # Recorded here and not on the summons page, which mail scanners open.

@@ -53,7 +53,7 @@ def add_headings(day: date) -> web.ViewResponse:
 @pages.post("/<day:day>/dagordning/angra")
 @requires(PLAN_MEETINGS)
 def undo_paste(day: date) -> web.ViewResponse:
-    """Remove the items of one paste; like any removed item, they can be restored."""
+    """Remove the still empty items of one paste; they can be restored later."""
     meeting, form = get_authorized_meeting(day, PLAN_MEETINGS), Form()
     item_ids = request.form.getlist("item_id", type=int)
     kept_headings = form.run_for_result(

@@ -122,7 +122,7 @@ def edit(day: date) -> ViewResponse:
 @routes.pages.route(f"{_MEETING_PATH}/stall-in", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def cancel(day: date) -> ViewResponse:
-    """Ask why, then cancel the meeting."""
+    """Ask for a reason, cancel the meeting, and notify those whom Klubba has summoned."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     form = CancelForm()
     link = settings.absolute_url(url_for("meetings.workspace", day=day))
@@ -141,7 +141,7 @@ def cancel(day: date) -> ViewResponse:
 @routes.pages.post(f"{_MEETING_PATH}/hall-anda")
 @requires(PLAN_MEETINGS)
 def reinstate(day: date) -> ViewResponse:
-    """Reinstate a cancelled meeting."""
+    """Reinstate a cancelled meeting, and name the items dropped as already taken up."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     with db.transaction() as session:
         removed_headings = planning.reinstate_meeting(

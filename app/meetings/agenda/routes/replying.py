@@ -97,6 +97,7 @@ def _build_reply_line(
 
 
 def _describe_substitution(row: ReplyRow, stand_in: ReplyRow | None) -> str:
+    """Say whom a substitute serves for, or who stands in for a regular; else ""."""
     if row.serves_for_id is not None:
         verb = "Tillfrågad om att tjänstgöra" if row.answer is None else "Tjänstgör"
         return f"{verb} för {row.serves_for}"
@@ -212,6 +213,7 @@ def _save_reply_by_token(session: Session, form: ReplyForm, token: str) -> None:
 def _save_reply(
     session: Session, form: ReplyForm, meeting: Meeting, person_id: int, actor: Actor | None
 ) -> None:
+    """Save a person's answer, which may ask or release a substitute (rule SUB)."""
     common_kwargs: dict[str, Any] = {"actor": actor, "meeting": meeting, "person_id": person_id}
     replying.give_answer(
         session, **common_kwargs, **form.service_kwargs, build_link=replying.build_reply_url
@@ -223,6 +225,7 @@ def _get_reply_by_token(session: Session, token: str) -> Reply:
 
 
 def _render_reply_page(token: str, form: ReplyForm) -> ViewResponse:
+    """Render a personal link's reply page; an unknown token counts as a failed guess."""
     session = db.session()
     try:
         reply_row = _get_reply_by_token(session, token)

@@ -61,10 +61,11 @@ def render_sheet(
     new_form: forms.NewHeadingsForm | None = None,
     refused: Form | None = None,
 ) -> web.ViewResponse:
-    """Render the page, with a submitted form in place of the one that would be built.
+    """Render the agenda editor; the status is 422 if a given form has errors.
 
-    An ``item_form`` without ``open_id`` is an item that is not stored yet. ``refused`` is another
-    form about the open item, whose errors are shown in its row.
+    A submitted form is shown in place of the one that would be built. An ``item_form`` without
+    ``open_id`` is an item that is not stored yet. ``refused`` is another form about the open item,
+    whose errors are shown in its row.
     """
     session = db.session()
     whole = sending.load_meeting_whole(session, meeting)
@@ -118,6 +119,7 @@ def render_regions(meeting: Meeting) -> dict[str, str]:
 
 
 def _load_item_details(session: Session, item: AgendaItem) -> dict[str, Any]:
+    """Load the open item's ruling, co-authors, source matters, history and case sidebar."""
     author_ids = item_queries.list_author_ids(session, item.id)
     names = item_queries.map_possible_authors(session) if author_ids else {}
     return {
@@ -146,6 +148,7 @@ def _list_checks(session: Session, whole: MeetingWhole) -> list[PanelLack]:
 
 
 def _check_recipients(session: Session, whole: MeetingWhole) -> Iterator[PanelLack]:
+    """Yield findings on the mail server, the public URL and who can open the papers."""
     convenees = whole.convened.everybody
     person_ids = [person.person_id for person in convenees if person.email]
     check = check_before_send(

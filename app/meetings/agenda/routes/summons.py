@@ -136,7 +136,7 @@ def turn_on_links(day: date) -> ViewResponse:
 @pages.get(_SUMMONS)
 @requires(READ_AGENDA)
 def summons(day: date) -> ViewResponse:
-    """Show the summons: as it would be sent, to the office; as it was sent, to everybody else."""
+    """Show the office a preview while the agenda is open; else show the sent summons."""
     meeting = get_authorized_meeting(day, READ_AGENDA)
     if require_actor().may(PLAN_MEETINGS, meeting) and meeting.state in domain.AGENDA_OPEN:
         return _render_preview(meeting, SendForm())
@@ -154,6 +154,10 @@ def summons(day: date) -> ViewResponse:
 
 
 def _build_send_form(meeting: Meeting) -> SendForm:
+    """Build the send form with the content's current version, to detect later edits.
+
+    If the summons has been sent since the page was shown, the submitted version is accepted.
+    """
     session = db.session()
     context = papers.build_summons_context(
         session, meeting, queries.find_last_summons_with_document(session, meeting.id)
@@ -166,6 +170,7 @@ def _build_send_form(meeting: Meeting) -> SendForm:
 
 
 def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
+    """Render the office's summons page: preview, checks, recipients and delivery status."""
     session = db.session()
     newest = sending.find_last_summons(session, meeting.id)
     previous_summons = queries.find_last_summons_with_document(session, meeting.id)
@@ -278,13 +283,14 @@ def summons_draft(day: date) -> ViewResponse:
 @pages.get(_VERSION)
 @requires(READ_AGENDA)
 def sent_summons(day: date, version: int) -> ViewResponse:
-    """Show one version of the summons as it was sent."""
+    """Show one version of the summons as sent, and record that the user opened it."""
     meeting = get_authorized_meeting(day, READ_AGENDA)
     summons_row = sending.get_summons(db.session(), meeting_id=meeting.id, version=version)
     return _render_sent_summons(meeting, summons_row)
 
 
 def _render_sent_summons(meeting: Meeting, summons_row: Summons) -> ViewResponse:
+    """Render a sent summons with changes since last read, and record the user's opening."""
     newest = queries.find_last_summons_with_document(db.session(), meeting.id)
     newest_version = newest.version if newest else summons_row.version
     sent_contents = find_sent_papers(db.session(), meeting, summons_row.version)
@@ -319,7 +325,7 @@ def _render_sent_summons(meeting: Meeting, summons_row: Summons) -> ViewResponse
 @pages.get(f"{_VERSION}.docx")
 @requires(READ_AGENDA)
 def summons_file(day: date, version: int) -> ViewResponse:
-    """Download the Word document of one summons, exactly as it was sent."""
+    """Download a sent summons as Word, and record that the user opened it."""
     meeting = get_authorized_meeting(day, READ_AGENDA)
     summons_row = sending.get_summons(db.session(), meeting_id=meeting.id, version=version)
     record_opened(summons_row.id)

@@ -29,7 +29,10 @@ SUMMONS_TASK_LEAD = timedelta(days=30)  # how long before its deadline a summons
 
 
 def list_summons_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """List the office's tasks for summonses that are due, late or need revising (rule SUM)."""
+    """List the office's tasks to send, revise or resend summonses, or begin the minutes.
+
+    The deadline of a summons follows rule SUM. Minutes are due when the meeting's day has passed.
+    """
     if not actor.may(PLAN_MEETINGS):
         return []
     summons_days = organisation_queries.get_charter(session).summons_days
@@ -73,7 +76,7 @@ def _list_resending_tasks(session: Session, meeting: Meeting) -> list[Task]:
 
 
 def list_reply_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """List tasks for the user's unanswered summonses and for meetings short of a quorum."""
+    """List tasks to answer a summons, open tomorrow's papers and secure a quorum."""
     rows = list_upcoming_replies(session, today)
     may_plan = actor.may(PLAN_MEETINGS)
     quorum_tasks = _iter_quorum_tasks(session, rows, today) if may_plan else ()

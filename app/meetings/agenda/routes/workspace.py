@@ -57,7 +57,10 @@ def _render_for_unseated_recipient(
 @pages.get("/<day:day>")
 @requires(policies.FOLLOW_SUMMONS)
 def workspace(day: date) -> ViewResponse:
-    """Show a meeting's overview; e-mails link here, so it also serves a user whose seat ended."""
+    """Show a meeting's overview, and record that a reader has opened the summons.
+
+    E-mails link here, so a summoned user whose seat has ended gets a page with their own links.
+    """
     session, actor = db.session(), require_actor()
     meeting = queries.get_meeting_on(session, day)
     if not actor.may(READ_MEETINGS, meeting) and sending.was_summoned(
@@ -195,6 +198,7 @@ def _list_visible_events(whole: MeetingWhole) -> tuple[StoryRow, ...]:
 def _build_next_step(
     meeting: Meeting, panels: Sequence[Panel], *, office: bool
 ) -> dict[str, Any] | None:
+    """Build the next-step button for this user; None if there is none they may open."""
     called_off = meeting.calendar_sequence > 0
     step = journey.next_step(meeting.state, is_office=office, cancellation_sent=called_off)
     is_leadable = journey.can_be_led(meeting.state, meeting.held_on, clock.today())

@@ -76,6 +76,7 @@ def _update_previous_minutes_items(
     meeting: models.Meeting,
     update_clause: Callable[[str], str],
 ) -> None:
+    """Update outdated att-satser in the item on the previous minutes, and log it."""
     for item in item_queries.list_item_entities(session, meeting.id):
         outdated_clauses = [
             clause for clause in item.clauses if update_clause(clause.text) != clause.text
@@ -136,7 +137,7 @@ def build_standing_item_entity(
 
 
 def renumber_annexes(session: Session, meeting: models.Meeting) -> None:
-    """Number the annexes 1, 2, 3 in the order of the agenda; a sent number stays as it is."""
+    """Number the annexes in agenda order; does nothing once the summons is sent."""
     if meeting.state not in domain.UNSENT:
         return
     session.flush()
@@ -153,7 +154,7 @@ def renumber_annexes(session: Session, meeting: models.Meeting) -> None:
 
 
 def next_annex_number(session: Session, meeting: models.Meeting) -> int:
-    """Return the number of an annex that is added now; a number that was sent is not used again."""
+    """Lock the meeting and return its next annex number, never one that was sent."""
     queries.lock_meeting(session, meeting.id)
     current_numbers = [
         annex.number for annex in item_queries.list_annex_entities(session, meeting.id)
@@ -316,6 +317,7 @@ def find_new_position(session: Session, headings: Sequence[str], *, subordinate:
 def _insert_item(
     session: Session, meeting: models.Meeting, item: models.AgendaItem, *, last: bool
 ) -> None:
+    """Insert an item last or before the closing items, and renumber items and annexes."""
     existing_items = list(item_queries.list_item_entities(session, meeting.id))
     index = find_new_position(
         session, [other.heading for other in existing_items], subordinate=last
@@ -457,7 +459,10 @@ def order_items(
 
 
 def _write_order(session: Session, meeting: models.Meeting, order: Sequence[int]) -> None:
-    """Write the positions without bumping versions, so a move causes no edit conflict."""
+    """Write the items' positions and renumber the annexes, without bumping versions.
+
+    A move therefore causes no edit conflict.
+    """
     for position, item_id in enumerate(order, start=1):
         session.execute(
             update(models.AgendaItem)
@@ -470,7 +475,10 @@ def _write_order(session: Session, meeting: models.Meeting, order: Sequence[int]
 def remove_item(
     session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int
 ) -> None:
-    """Remove an item with its proposal and annexes; its text is kept in the audit log."""
+    """Remove an item with its annexes and co-authors, and requeue its waiting matters.
+
+    Its text and proposal are kept in the audit log, and its case is told of the change.
+    """
     item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
     ensure_agenda_open(session, actor, meeting)
     annexes = item_queries.list_item_annexes(session, item)

@@ -58,6 +58,7 @@ def add_annex(
 def _insert_annex(
     session: Session, actor: Actor | None, meeting: Meeting, item_id: int | None, annex: Annex
 ) -> Annex:
+    """Add an annex with the next number, renumber the annexes, and log it."""
     annex.meeting_id, annex.agenda_item_id = meeting.id, item_id
     annex.number = next_annex_number(session, meeting)
     session.add(annex)

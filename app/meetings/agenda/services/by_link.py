@@ -37,6 +37,7 @@ _record_audit = audit_log.Recorder("meeting")
 
 
 def build_link_key(meeting: Meeting, person_id: int) -> str:
+    """Return the signed key of a person's link to a meeting's papers."""
     return tokens.sign(f"papers:{meeting.calendar_uid}:{person_id}")
 
 
@@ -64,6 +65,7 @@ def find_own_link(session: Session, meeting: Meeting, actor: Actor) -> str | Non
 
 
 def turn_on_links(session: Session, *, actor: Actor | None) -> None:
+    """Turn on the association's setting for reading papers by link, for all meetings."""
     charter = replace(organisation_queries.get_charter(session), papers_by_link=True)
     change_settings(session, actor=actor, charter=charter)
 

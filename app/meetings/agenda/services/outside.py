@@ -35,7 +35,7 @@ def record_outside_summons(
     outside: OutsideSending,
     after_version: int,
 ) -> Summons:
-    """Record the summons to a coming meeting, and freeze the agenda for its readers.
+    """Record a summons sent outside Klubba, freeze it, and mark the meeting summoned.
 
     ``after_version`` makes a second click harmless, as in ``send_summons``.
 
@@ -103,6 +103,10 @@ def _store_outside_summons(
     newest: Summons | None,
     file: FileVersion | None,
 ) -> Summons:
+    """Store the summons with its recipients, and enter it in the register.
+
+    A revised one also bumps the meeting's calendar sequence.
+    """
     summons_days = organisation_queries.get_charter(session).summons_days
     summons = Summons(
         meeting_id=meeting.id,

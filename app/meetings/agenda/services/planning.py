@@ -87,7 +87,7 @@ def _format_case_heading(body_name: str, day: MeetingDate) -> str:
 def _validate_meeting_values(
     session: Session, body_id: int, values: MeetingValues, own_id: int | None = None
 ) -> dict[str, Any]:
-    """Validate a meeting's input and return it as cleaned column values; raises DomainError."""
+    """Validate hours, link, place and overlap; return the cleaned column values."""
     held_on, starts_at, ends_at = values["held_on"], values["starts_at"], values["ends_at"]
     hours = Hours.of(held_on, starts_at, ends_at, values.get("ends_on"))
     domain.validate_digital_link(values.get("digital_link", ""))
@@ -145,7 +145,9 @@ def edit_meeting(
     version: int,
     **values: Unpack[MeetingValues],
 ) -> Meeting:
-    """Change when and where the meeting is held; what differs is kept in the log (rule O4).
+    """Change a meeting's time and place; a new date also changes its URL and case name.
+
+    What differs is kept in the log (rule O4). Other meetings' items on the previous minutes follow.
 
     Raises:
         DomainError: as in :func:`create_meeting`, or when the meeting has begun.
@@ -233,9 +235,10 @@ def set_invitees(
 
 
 def reinstate_meeting(session: Session, *, actor: Actor | None, meeting: Meeting) -> list[str]:
-    """Reinstate a cancelled meeting; return the headings of items now on another agenda.
+    """Reinstate a cancelled meeting, clear its replies and drop items taken up elsewhere.
 
-    Nobody is notified until the revised summons is sent, which asks everybody to reply again.
+    Return the dropped items' headings. Nobody is notified until the revised summons is sent, which
+    asks everybody to reply again.
 
     Raises:
         DomainError: when the meeting is not cancelled, or the body meets at that time now.

@@ -63,10 +63,11 @@ def request_replies(
     convened: Convened,
     build_link: ReplyUrlBuilder | None = None,
 ) -> dict[int, str]:
-    """Create a reply row for everyone convened, and return their reply links by person id.
+    """Sync reply rows with the convened, update substitutes, and return the reply links.
 
-    People who get the summons for information are not asked. Answers are kept when the summons is
-    revised, but reset when the meeting has moved to another day.
+    The links are keyed by person id. Rows of people no longer convened are deleted, and people who
+    get the summons for information are not asked. Answers are kept when the summons is revised, but
+    reset when the meeting has moved to another day.
     """
     people = (*convened.regulars, *convened.substitutes, *convened.others)
     rows = {row.person_id: row for row in list_reply_entities(session, meeting.id)}
@@ -88,6 +89,7 @@ def request_replies(
 def _create_or_reset_reply(
     session: Session, meeting: Meeting, person_id: int, reply: Reply | None
 ) -> None:
+    """Create a reply row, or clear its answer if the meeting has moved; set its token."""
     token = build_reply_key(meeting.id, person_id, meeting.held_on)
     if reply is None:
         reply = Reply(meeting_id=meeting.id, person_id=person_id)

@@ -42,6 +42,7 @@ def list_unreached(session: Session, meeting: Meeting) -> list[Convenee]:
 
 
 def _is_reached(session: Session, meeting: Meeting, person_id: int, addressee: Addressee) -> bool:
+    """Return whether an e-mail with working links went to the person's current address."""
     if addressee.is_unchanged:
         return True
     if addressee.last_message_id is None or addressee.sent_to[-1] != addressee.present:

@@ -43,6 +43,7 @@ def restore_removed(session: Session, *, actor: Actor, meeting: Meeting, entry_i
 
 
 def _restore_item(session: Session, actor: Actor, meeting: Meeting, entry: AuditEntry) -> None:
+    """Recreate a removed item with its annexes, waiting matters, position and numbers."""
     details = entry.details
     ruling = MatterRuling.from_json(details.get("ruling"))
     item = agenda.add_item(

@@ -153,7 +153,7 @@ def send_summons(
     release_reason: str = "",
     with_packet: bool = False,
 ) -> Summons:
-    """Freeze the summons, register it and queue one e-mail per recipient.
+    """Freeze, register and e-mail the summons, ask for replies, mark the meeting summoned.
 
     ``after_version`` is the last version that the sender knew of: if a later one exists, it is
     returned and nothing is sent again. ``link`` is the URL of the meeting's page, and
@@ -220,6 +220,7 @@ def send_summons(
 def _delay_emails_for_packet(
     session: Session, actor: Actor | None, meeting: Meeting, summons: Summons
 ) -> None:
+    """Hold the summons e-mails and order the packet; raise if it cannot go with them."""
     if obstacle := by_link.find_packet_obstacle(session, meeting, summons.data):
         raise obstacle
     for message in messages_about(
@@ -304,9 +305,10 @@ def _create_summons(
     file: FileVersion | None = None,
     late: bool = False,
 ) -> Summons:
-    """Create the Summons row, and register it with its annexes (rules O1, O2).
+    """Create and register a Summons; a later one releases e-mails that await a packet.
 
-    Every summons after the first is a new version in people's calendars.
+    It is registered with its annexes (rules O1, O2). Every summons after the first is a new version
+    in people's calendars.
     """
     if version > 1:
         by_link.send_without_packet(
@@ -345,6 +347,7 @@ def build_summons_email(
     link: str,
     previous_summons: Summons | None,
 ) -> Mailing:
+    """Build what all e-mails of one summons share, keeping the calendar's organiser."""
     association = organisation_queries.get_association(session)
     # The organiser stays through all versions, or calendars take a later one for another's.
     previous_organiser = notifications.read_organiser(
@@ -432,7 +435,7 @@ def render_summons(session: Session, day: date, _paragraph: int | None) -> Rende
 def cancel_meeting(
     session: Session, *, actor: Actor | None, meeting: Meeting, reason: str, link: str = ""
 ) -> None:
-    """Cancel a meeting that has not begun, and e-mail the recipients of its summons.
+    """Cancel a meeting, requeue its matters, and e-mail those whom Klubba has summoned.
 
     Raises:
         DomainError: ``meeting.no_reason`` on ``reason``; when the meeting has begun.
@@ -458,7 +461,7 @@ def cancel_meeting(
     newest = sending.find_last_summons(session, meeting.id)
     if newest is None:
         return
-    # the office notifies them itself
+    # The summons was sent outside Klubba, so the office notifies the recipients itself.
     if not sending.has_sent_from_klubba(session, meeting.id):
         meeting.calendar_sequence += 1
         summons_sent(session, actor, meeting)
@@ -508,6 +511,10 @@ def remind_unopened(session: Session) -> None:
 
 
 def _send_reminders(session: Session, meeting: Meeting) -> None:
+    """Lock the meeting and remind those who have not opened its summons.
+
+    Nothing is sent if the summons went outside Klubba, or the meeting has been moved since.
+    """
     queries.lock_meeting(session, meeting.id)
     summons = queries.find_last_summons_with_document(session, meeting.id)
     if summons is None or summons.outside:

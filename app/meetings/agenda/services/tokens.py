@@ -30,6 +30,7 @@ def seal(key: str, email: str) -> str:
 
 
 def get_key(token: str) -> str:
+    """Return the key part of a token, without the seal that binds it to an address."""
     return token.partition(_SEPARATOR)[0]
 
 

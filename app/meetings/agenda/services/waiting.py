@@ -159,6 +159,7 @@ def _add_item_from(
     details: ItemDetails,
     source_annexes: Iterable[Annex],
 ) -> AgendaItem:
+    """Add an agenda item copied from another item or a waiting matter, with annexes."""
     item = agenda.add_item(
         session,
         actor=actor,
@@ -318,6 +319,7 @@ def drop_matter(
 
 
 def _lock_matter_still_waiting(session: Session, waiting_id: int) -> WaitingMatter:
+    """Lock and return a matter; raise DomainError if it is taken up or dropped."""
     matter = item_queries.lock_waiting_matter(session, waiting_id)
     if not matter.waits:
         raise DomainError("waiting.gone")

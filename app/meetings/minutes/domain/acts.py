@@ -53,6 +53,7 @@ def build_deliberation_context(facts: MinutesFacts, paragraph: ParagraphFacts) -
 
 
 def _describe_changed_proposal(paragraph: ParagraphFacts) -> list[str]:
+    """Return a sentence if the proposal was changed or withdrawn after the summons."""
     if paragraph.summoned_proposal is None:
         return []
     if not paragraph.proposal:
@@ -143,6 +144,7 @@ def _can_share_sentence(dissent: DissentFacts, other: DissentFacts) -> bool:
 def _describe_favoured_motion(
     facts: MinutesFacts, place: int, dissent: DissentFacts, attendee_ids: Sequence[int]
 ) -> str:
+    """Return " till förmån för … yrkande", or "" if the dissent backs no standing motion."""
     standing_motions = facts.at(place).deliberation.standing_motions
     motion = next((motion for motion in standing_motions if motion.id == dissent.motion_id), None)
     if motion is None:
@@ -297,6 +299,7 @@ def check_deliberation(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
 
 
 def _check_movers(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
+    """Yield a problem for each mover who is not entitled to move at the §."""
     standing_motions = paragraph.deliberation.standing_motions
     allowed_ids = {
         person.id for person in motions.list_possible_movers(facts.table, paragraph.place)
@@ -312,6 +315,7 @@ def _check_movers(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Pr
 def _check_ballot(
     facts: MinutesFacts, paragraph: ParagraphFacts, ballot: BallotFacts, ballot_name: str
 ) -> Iterator[Problem]:
+    """Yield a ballot's problems: no votes, an open tie, too many votes, wrong voters."""
     outcome = ballots.compute_result(facts, paragraph.place, ballot)
     if outcome.given == 0:
         yield paragraph.problem(
@@ -371,6 +375,7 @@ def _check_voters(
 
 
 def _check_non_participants(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
+    """Yield a problem for each person marked as not taking part who does not serve."""
     serving_ids = {person.id for person in facts.table.servers(paragraph.place)}
     for name in facts.names(set(paragraph.deliberation.not_taking_part) - serving_ids):
         yield paragraph.problem(

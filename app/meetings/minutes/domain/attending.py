@@ -36,7 +36,7 @@ PARTIAL_MATTER_ADVICE = (
 
 
 def check_roster(facts: MinutesFacts) -> Iterator[Problem]:
-    """Yield problems with remote attendance, and with duties given to absent people."""
+    """Yield problems with remote attendance, absentees' duties and unseated substitutes."""
     yield from _check_remote_attendance(facts)
     for person in facts.table.attendees:
         for change in person.changes:
@@ -87,6 +87,7 @@ def _check_remote_attendance(facts: MinutesFacts) -> Iterator[Problem]:
 def _check_duty_while_away(
     facts: MinutesFacts, person: Attendee, change: Change
 ) -> Iterator[Problem]:
+    """Yield a problem if a person is to chair, write or serve while absent or recused."""
     places = list_places_away(facts.table, person, change)
     if places:
         verb = _DUTIES[change.kind][0]
@@ -152,7 +153,10 @@ def _check_substitute_gets_seat(
 
 
 def check_paragraph_duties(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
-    """Report a § that had no chair, or no secretary present (rule ATT)."""
+    """Report a § without chair or secretary; warn if its questions have different people.
+
+    See rule ATT.
+    """
     questions = facts.table.questions_at(paragraph.place)
     for question in questions:
         if facts.table.chairs and facts.table.chair(paragraph.place, question) is None:

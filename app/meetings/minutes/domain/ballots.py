@@ -129,6 +129,7 @@ def describe_sides(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list
 def _has_passed(
     ballot: BallotFacts, yes: int, no: int, abstains: int, required_yes: int | None
 ) -> bool | None:
+    """Return whether yes won; None without votes, or while a tie lacks a casting vote."""
     if yes + no + abstains == 0:
         return None
     if required_yes is not None:

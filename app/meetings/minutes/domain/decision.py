@@ -36,6 +36,7 @@ class Clause:
 
     @property
     def is_typed(self) -> bool:
+        """Whether it is edited as text: a clause of the draft that gives no assignment."""
         return self.key is not None and self.source is not ClauseSource.ASSIGNMENT
 
 
@@ -48,10 +49,12 @@ class Decision:
     standing: Standing
     replaces_all: bool  # a rejection, a postponement or the withdrawal stands for every part
     has_ruling_part: bool  # the draft has a ruling that an amendment could replace
-    digest: str  # of what a confirmation vouches for
+    # A hash of the texts and winners, which ties a confirmation to this decision.
+    digest: str
 
     @property
     def texts(self) -> tuple[str, ...]:
+        """The texts of the att-satser in order, without duplicates."""
         return tuple(dict.fromkeys(clause.text for clause in self.clauses))
 
     @property
@@ -65,10 +68,12 @@ class Decision:
 
     @property
     def has_free_text(self) -> bool:
+        """Whether any att-sats is free text or comes from a motion's text."""
         return not self.sources.isdisjoint({ClauseSource.FREE, ClauseSource.MOTION})
 
     @property
     def needs_quorum(self) -> bool:
+        """Whether anything is decided besides tabling and taking note (rule F13)."""
         return bool(self.sources - _NEEDS_NO_QUORUM)
 
     @property
@@ -174,6 +179,7 @@ def _list_postponements(draft: Draft, standing: Standing) -> tuple[Postponement,
 
 
 def _postpone(parts: _Parts, paragraph: ParagraphFacts, postponement: Postponement) -> None:
+    """Replace the postponed parts with the att-sats that tables or refers them back."""
     if postponement.text_only:
         return
     ending, proposed = postponement.ending, parts.draft.ruling
@@ -188,6 +194,7 @@ def _postpone(parts: _Parts, paragraph: ParagraphFacts, postponement: Postponeme
 
 
 def _apply_motions(parts: _Parts, paragraph: ParagraphFacts, standing: Standing) -> None:
+    """Replace parts according to a rejection of the proposal and the winning amendments."""
     is_ruling_postponed = parts.draft.ruling is not None and RULING_KEY not in parts.open
     instead = None if is_ruling_postponed else parts.draft.ruling_if_rejected
     if standing.rejected:
@@ -209,6 +216,7 @@ def _find_ending(
     standing: Standing,
     postponements: Sequence[Postponement],
 ) -> Ending:
+    """Return the §'s outcome: withdrawn, else postponed, else as chosen or as voted."""
     chosen = paragraph.draft.outcome
     if postponements and chosen is not Outcome.WITHDRAWN:
         return postponements[0].ending
@@ -232,7 +240,7 @@ def _compute_digest(
 
 
 def is_settled(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
-    """Return whether a § has no question left for the chair to put."""
+    """Return whether a § has a stated outcome, or no question left for the chair to put."""
     draft = paragraph.draft
     is_stated = draft.outcome is not Outcome.NONE or bool(draft.postponements)
     return is_stated or not questions.list_pending(facts, paragraph)

@@ -74,6 +74,7 @@ def _has_own_text(paragraph: ParagraphFacts, decision: Decision) -> bool:
 
 
 def is_confirmed(paragraph: ParagraphFacts, decision: Decision, query: ConfirmationQuery) -> bool:
+    """Return whether the stored confirmation is of this very decision and query."""
     answer = paragraph.draft.confirmation
     return answer is not None and (answer.digest, answer.statement) == (
         decision.digest,
@@ -84,6 +85,7 @@ def is_confirmed(paragraph: ParagraphFacts, decision: Decision, query: Confirmat
 def confirmation_problems(
     paragraph: ParagraphFacts, decision: Decision, matter: str = ""
 ) -> Iterator[Problem]:
+    """Yield a problem if the secretary has yet to confirm free text or an election."""
     query = find_confirmation_query(paragraph, decision, matter)
     if query and not is_confirmed(paragraph, decision, query):
         sentence = f"en fråga om beslutet är obesvarad. {query.question}"
@@ -93,7 +95,7 @@ def confirmation_problems(
 def decision_problems(
     facts: MinutesFacts, paragraph: ParagraphFacts, *, even_if_locked: bool = False
 ) -> Iterator[Problem]:
-    """Yield problems where a §'s decision does not demonstrably follow from its questions."""
+    """Yield where a §'s decision does not follow from its questions; skip a locked §."""
     if paragraph.immediate_version is None or even_if_locked:
         yield from _list_decision_problems(facts, paragraph)
 
@@ -124,6 +126,7 @@ def _problem_at_act(paragraph: ParagraphFacts, act: ActFacts, code: str, sentenc
 
 
 def _question_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
+    """Report a proposition or ballot with no known question, or that defies a ballot."""
     winners_by_question = {}
     for act in paragraph.deliberation.in_turn:
         is_ballot = isinstance(act, BallotFacts)
@@ -153,6 +156,7 @@ def _question_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
 def _motion_problems(
     facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision
 ) -> Iterator[Problem]:
+    """Report motions whose target is gone, and winning amendments that lack a ruling."""
     parts, standing = paragraph.draft.parts, paragraph.deliberation.standing_motions
     for motion in standing:
         name = motions.name_motion(facts, paragraph, motion)
@@ -205,6 +209,7 @@ def _outcome_conflicts(
 
 
 def _contradicts(paragraph: ParagraphFacts, answer: Answer, postponement: Postponement) -> bool:
+    """Return whether the answer to a question conflicts with a postponement."""
     moved = [m for side in answer.question.sides if (m := options.motion_of(paragraph, side))]
     if answer.question == MAIN_QUESTION or moved[0].kind is MotionKind.ADDITION:
         return not postponement.keys
@@ -220,6 +225,7 @@ def _contradicts(paragraph: ParagraphFacts, answer: Answer, postponement: Postpo
 
 
 def _ruling_conflicts(paragraph: ParagraphFacts, decision: Decision) -> Iterator[Problem]:
+    """Report a ruling not replaced after a rejection, or changed though the proposal won."""
     draft, standing, ruling = paragraph.draft, decision.standing, decision.ruling
     if draft.ruling is None or decision.ruling_motion:
         return

@@ -131,6 +131,7 @@ class Draft:
         return replace(self, outcome=Outcome.NONE, postponements=postponements)
 
     def with_outcome(self, outcome: Outcome) -> Self:
+        """Return the draft with this outcome, and without its postponements."""
         return replace(self, outcome=outcome, postponements=())
 
     def to_json(self) -> dict[str, Any]:

@@ -75,6 +75,7 @@ def format_parts(parts: Sequence[str]) -> str:
 
 
 def format_until(ending: Ending) -> str:
+    """Return when a tabled matter returns: "nästa sammanträde", a meeting or a day."""
     if ending.until is None:
         return "nästa sammanträde"
     day = f"den {format_day(ending.until)}"

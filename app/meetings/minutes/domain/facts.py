@@ -255,6 +255,7 @@ class ParagraphFacts:
 
     @cached_property
     def draft(self) -> Draft:
+        """The stored draft, or one rebuilt from the text of a § that has none."""
         ending = Ending(self.outcome, self.outcome_reason, self.tabled_until)
         return self.stored_draft or draft_from_text(
             self.clauses, ending, proposal=self.proposal, at_once=self.at_once

@@ -178,6 +178,7 @@ def build_signature_row(signer: SignerFacts, *, wrote_too: bool, spans: str = ""
 
 
 def _check_roles(facts: MinutesFacts) -> Iterator[Problem]:
+    """Yield problems for a missing chair, secretary or attester, or an unfit attester."""
     if not facts.table.chairs:
         sentence = "Ingen är ordförande för sammanträdet. Ange i närvaron vem som ledde det."
         yield Problem("freeze.no_chair", None, sentence)
@@ -323,6 +324,7 @@ def _has_only_heading(paragraph: ParagraphFacts) -> bool:
 
 
 def _check_closing_and_attestation(facts: MinutesFacts) -> Iterator[Problem]:
+    """Report no §§ or no closing time; warn of a missing or late attestation appointment."""
     if not facts.paragraphs:
         sentence = "Protokollet har inga paragrafer."
         yield Problem("freeze.no_paragraphs", None, sentence, FixLocation.NEW_PARAGRAPH)

@@ -142,6 +142,7 @@ def check_immediate_paragraphs(
 def _check_immediate_paragraph(
     paragraph: ParagraphFacts, differing: Sequence[str]
 ) -> Iterator[Problem]:
+    """Report a § for immediate attestation that is not locked, not signed, or changed."""
     if paragraph.at_once and paragraph.immediate_version is None:
         yield paragraph.warning(
             "immediate_not_frozen",

@@ -22,10 +22,12 @@ class ChairPrompt:
     answers: tuple[tuple[str, str], ...]  # the side, and its words
 
     def option(self, side: str) -> Option:
+        """Return the option that a button's value ("yes" or "no") stands for."""
         return self.question.sides[SIDES.index(side)]
 
 
 def build_chair_prompt(facts: MinutesFacts, place: int) -> ChairPrompt | None:
+    """Build the next question for the chair to put at a §; None if the § is settled."""
     paragraph = facts.at(place)
     if is_settled(facts, paragraph):
         return None
@@ -46,7 +48,10 @@ def build_chair_prompt(facts: MinutesFacts, place: int) -> ChairPrompt | None:
 
 
 def has_stated_outcome(paragraph: ParagraphFacts) -> bool:
-    """An approval counts only until the proposal is put as a question, whose answer replaces it."""
+    """Return whether the draft has an outcome or a postponement that was stated directly.
+
+    An approval counts only until the proposal is put as a question, whose answer replaces it.
+    """
     put = {questions.question_of(paragraph, act) for act in paragraph.deliberation.in_turn}
     unstated = {Outcome.NONE, Outcome.DECIDED} if options.MAIN_QUESTION in put else {Outcome.NONE}
     return paragraph.draft.outcome not in unstated or bool(paragraph.draft.postponements)

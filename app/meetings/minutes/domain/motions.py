@@ -50,10 +50,12 @@ def overlap(keys: Collection[int], others: Collection[int]) -> bool:
 
 
 def ending_of(motion: MotionFacts) -> Ending:
+    """Return the ending that a motion to table or refer back asks for."""
     return motion.ending or Ending(POSTPONING[motion.kind])
 
 
 def list_part_texts(paragraph: ParagraphFacts, keys: Collection[int]) -> list[str]:
+    """Return the att-satser of the draft's parts with these keys; none for no keys."""
     return [text for key, text in paragraph.draft.parts.items() if key in keys]
 
 
@@ -118,6 +120,7 @@ def _motion_noun(kind: MotionKind) -> str:
 
 
 def _format_motion(facts: MinutesFacts, paragraph: ParagraphFacts, motion: MotionFacts) -> str:
+    """Word what is moved, as it follows "yrkar" in the minutes."""
     parts = list_part_texts(paragraph, motion.keys)
     if motion.kind in TAKES_SIDES:
         return _format_side(facts, paragraph, motion, parts)

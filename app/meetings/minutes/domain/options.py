@@ -46,6 +46,7 @@ def option_of(motion: MotionFacts) -> Option:
 
 
 def motion_of(paragraph: ParagraphFacts, option: Option) -> MotionFacts | None:
+    """Return the standing motion behind an option; None for other options."""
     standing = paragraph.deliberation.standing_motions
     return next((motion for motion in standing if motion.id == option.motion_id), None)
 
@@ -81,6 +82,7 @@ def find_question(
 
 
 def is_rejection_moved(paragraph: ParagraphFacts) -> bool:
+    """Return whether a standing motion asks to reject the whole proposal."""
     return any(
         motion.kind is MotionKind.REJECTION and not motion.keys and motion.target_id is None
         for motion in paragraph.deliberation.standing_motions
@@ -99,6 +101,7 @@ class Wording:
 def word_option(
     facts: MinutesFacts, paragraph: ParagraphFacts, question: Question, option: Option
 ) -> Wording:
+    """Return the standard wording for one side of a question; empty for a point of order."""
     body = motions.format_body_name(facts)
     if question == POINT_OF_ORDER:
         return Wording("", "", "")

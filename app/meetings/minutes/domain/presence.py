@@ -364,6 +364,7 @@ def _compute_presence(person: Attendee, place: int, question: str = "") -> Prese
 
 
 def _apply_exception(presence: Presence, change: Change) -> Presence:
+    """Raise or lower a presence by a PRESENT or ABSENT exception; others change nothing."""
     if change.kind is ChangeKind.PRESENT:
         return max(presence, Presence.PARTLY if change.partly else Presence.WHOLE)
     if change.kind is ChangeKind.ABSENT:

@@ -41,10 +41,12 @@ class Standing:
 
     @property
     def postponing(self) -> list[MotionFacts]:
+        """The adopted motions to table or refer back."""
         return [motion for motion in self.adopted if motion.kind in motions.POSTPONING]
 
     @property
     def amendments(self) -> list[MotionFacts]:
+        """The adopted amendments and partial rejections."""
         return [motion for motion in self.adopted if motions.replaces_parts(motion)]
 
     @property
@@ -59,6 +61,7 @@ def question_of(paragraph: ParagraphFacts, act: Act) -> Question | None:
 
 
 def find_winner(facts: MinutesFacts, paragraph: ParagraphFacts, act: Act) -> Option | None:
+    """Return the side that won a proposition or ballot; None while it is undecided."""
     if isinstance(act, PropositionFacts):
         return act.winner
     passed = ballots.compute_result(facts, paragraph.place, act).passed

@@ -185,6 +185,7 @@ def format_presence_spans(facts: MinutesFacts, person: Attendee) -> str:
 def _format_spans(
     facts: MinutesFacts, whole_places: Sequence[int], partial_places: Sequence[int]
 ) -> str:
+    """Return the §§ as "§§ 61–62, del av § 63"; empty if all §§ are covered in whole."""
     if len(whole_places) == len(facts.paragraphs):
         return ""
     parts = [facts.spans(whole_places)] if whole_places else []
@@ -199,6 +200,7 @@ def _format_partial_span(facts: MinutesFacts, person: Attendee, place: int) -> s
 
 
 def _build_deciding_line(facts: MinutesFacts, person: Attendee) -> RosterLine:
+    """Build the front-page line of someone who served: role, §§ and whom they replaced."""
     served = facts.table.places_served(person)
     places_by_regular: dict[str, list[int]] = {}
     for place, regular in served:

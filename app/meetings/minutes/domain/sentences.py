@@ -30,7 +30,7 @@ def format_time_suffix(at: time | None) -> str:
 
 
 def presence_sentences(facts: MinutesFacts, place: int) -> list[str]:
-    """Return a §'s sentences on arrivals, departures, substitutes, distance and the chair."""
+    """Return a §'s sentences on vacancies, movements, stand-ins, distance and no quorum."""
     return [
         *_describe_vacancies(facts, place),
         *_describe_movements(facts, place),
@@ -104,6 +104,7 @@ def leaving_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 
 def _describe_movements(facts: MinutesFacts, place: int, *, after: bool = False) -> Iterator[str]:
+    """Yield a §'s arrivals and absences; with ``after``, only departures after the §."""
     for person in facts.attendees:
         for change in person.changes:
             if change.first != place or after != (
@@ -204,6 +205,7 @@ def _describe_mode(person: Attendee) -> str:
 
 
 def _describe_missing_quorum(facts: MinutesFacts, place: int) -> Iterator[str]:
+    """Yield a sentence for each question without quorum at a § that needs a decision."""
     if facts.at(place).kind not in ASKS_FOR_DECISION:
         return
     for question in facts.table.questions_at(place):

@@ -41,6 +41,7 @@ def is_decided_as_proposed(paragraph: ParagraphFacts) -> bool:
 
 
 def find_shortcut(facts: MinutesFacts, paragraph: ParagraphFacts) -> Shortcut | None:
+    """Return the one-click outcome for an untouched § that lacks nothing else, or None."""
     if not is_untouched(paragraph) or compute_progress_mark(facts, paragraph).state != "draft":
         return None
     if paragraph.proposal:

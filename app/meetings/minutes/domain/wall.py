@@ -171,6 +171,7 @@ def compute_progress_mark(facts: MinutesFacts, paragraph: ParagraphFacts) -> Pro
 
 
 def _iter_missing_marks(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[ProgressMark]:
+    """Yield a status mark for each thing that a § lacks, the most urgent first."""
     if paragraph.standing is StandingPart.ATTESTERS and not facts.attesters:
         yield ProgressMark("missing", "justerare saknas")
     if lacks_decision(paragraph):
@@ -223,7 +224,7 @@ def lacks_decision(paragraph: ParagraphFacts) -> bool:
 
 
 def list_undecided(facts: MinutesFacts) -> list[ParagraphFacts]:
-    """Return the §§ still as proposed with no outcome, or contradicting their last vote."""
+    """Return the unreviewed §§ that await an outcome, and those with a faulty decision."""
     return [
         paragraph
         for paragraph in facts.paragraphs

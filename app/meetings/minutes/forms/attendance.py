@@ -115,7 +115,7 @@ class SpanForm(Form):
     asked: Sequence[str] = ()  # questions of the meeting that have been written in
 
     def choose_span(self, facts: MinutesFacts, *, whole_meeting_label: str | None = None) -> None:
-        """Fill the from and to fields with the §§, and optionally the whole meeting."""
+        """Set the choices of the from and to fields, and list the questions already used."""
         paragraph_choices = {str(p.id): f"{p.label} {p.heading}" for p in facts.paragraphs}
         whole_meeting_choice = {str(NOBODY): whole_meeting_label} if whole_meeting_label else {}
         changes = [change for person in facts.attendees for change in person.changes]

@@ -175,6 +175,7 @@ class MotionForm(ActForm):
 def _build_ruling_fields(
     facts: MinutesFacts, paragraph: ParagraphFacts, motion: MotionFacts | None
 ) -> RulingFields | None:
+    """Return the fields for a motion's own ruling; None if the § proposes no ruling."""
     proposed = paragraph.draft.ruling
     matter = find_matter(db.session(), facts.body_id, paragraph.case_id) if proposed else None
     if matter is None:
@@ -415,7 +416,8 @@ class CandidateRow(PlainForm):
 class BallotForm(ActForm):
     """A whole ballot."""
 
-    service_lists_conflicts = True  # its rows know people by their ids only
+    # The service describes edit conflicts, since the form's rows have only ids for people.
+    service_lists_conflicts = True
     inseparable = True
     pairs: Mapping[str, Sides] = MappingProxyType({})
 

@@ -75,6 +75,7 @@ class RulingFields:
 
     @cached_property
     def terms(self) -> list[TermField]:
+        """The term fields that apply to any of the offered verdicts."""
         all_terms = (*self.matter.fields, *_POSTPONING_TERMS)
         return [term for term in all_terms if not set(term.verdicts).isdisjoint(self.verdicts)]
 
@@ -108,6 +109,7 @@ class RulingFields:
 
     @property
     def data(self) -> dict[str, Any]:
+        """The form's initial values: from the shown ruling, else the base, else the proposed."""
         rulings = filter(None, (self.proposed, self.base, self.initial))
         stored = {name: value for ruling in rulings for name, value in ruling.terms.items()}
         unchosen = NO_RULING if self.no_ruling else None
@@ -124,7 +126,7 @@ class RulingFields:
 
     @property
     def is_answered(self) -> bool:
-        """Whether the request chose anything; an untouched ruling is otherwise left alone."""
+        """Whether the request has a verdict; without one the ruling is left alone."""
         return VERDICT_FIELD in request.form
 
     def read(self, form: forms.Form) -> MatterRuling | None:

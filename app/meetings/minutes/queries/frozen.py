@@ -281,7 +281,7 @@ def listed_states(*, attested_only: bool) -> list[MeetingState]:
 
 
 def map_decision_years(session: Session, *, attested_only: bool) -> dict[int, bool]:
-    """Return the years that have §§, the newest first, and whether some are from before Klubba."""
+    """Map each year with §§, newest first, to whether some are from before Klubba."""
     rows = db.fetch_rows(
         session, _select_decision_years(states=listed_states(attested_only=attested_only))
     )
@@ -299,7 +299,7 @@ def _select_decision_years(*, states: Sequence[MeetingState]) -> Statement:
 
 
 def list_decisions(session: Session, *, year: int, attested_only: bool) -> list[DecisionRow]:
-    """Return the year's §§ by body and number with their decisions, in two statements."""
+    """Return the year's frozen or attested §§ with their decisions, by body and number."""
     states = listed_states(attested_only=attested_only)
     first, last = date(year, 1, 1), date(year, 12, 31)
     clauses: dict[int, tuple[str, ...]] = {}
@@ -332,6 +332,10 @@ def is_attested_immediately() -> ColumnElement[bool]:
 def _is_listed_paragraph(
     states: Sequence[MeetingState], first: date, last: date
 ) -> ColumnElement[bool]:
+    """Build the SQL condition that a § is in the period's list of decisions.
+
+    It has a number, and either its meeting is in one of the states or it is attested by itself.
+    """
     return and_(
         or_(Meeting.state.in_(states), is_attested_immediately()),
         Meeting.held_on.between(first, last),

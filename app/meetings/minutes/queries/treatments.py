@@ -25,6 +25,7 @@ class Treatment:
 
     @property
     def is_proposed(self) -> bool:
+        """Whether the case was put on the agenda with a proposed ruling."""
         return self.proposed is not None
 
 

@@ -45,6 +45,7 @@ _EAGER_LOADS: dict[str, list[Any]] = {
 
 @db.prepared
 def _select_kinds(*, meeting_id: int) -> db.Statement:
+    """Select the names of the kinds of act (motions, ballots, ...) that a meeting has."""
     paragraph_ids = select(models.Paragraph.id).where(models.Paragraph.meeting_id == meeting_id)
     selects = [
         select(literal(kind)).where(table.paragraph_id.in_(paragraph_ids))
@@ -71,6 +72,7 @@ def load_deliberations(session: Session, meeting_id: int) -> dict[int, facts.Del
 
 @db.prepared
 def _select_of_kind(kind: str, *, meeting_id: int) -> db.Statement:
+    """Select a meeting's acts of one kind, in their order."""
     table = _TABLES[kind]
     order = [table.attendance_id] if table is models.NonParticipation else [table.id]
     if hasattr(table, "position"):
@@ -219,10 +221,11 @@ def _select_paragraph_surroundings(*, paragraph_id: int) -> db.Statement:
 
 
 def load_single_paragraph(session: Session, row: models.Paragraph) -> facts.MinutesFacts | None:
-    """Load minutes facts with only this §, enough to compute its decision, or None.
+    """Load minutes facts with only this §; None if it has any act or is frozen.
 
-    The § has place 1 and no number or annexes, and there is no roster. So this is None for a §
-    with a motion, a vote or the like, which depend on who was there, and for one that is frozen.
+    They are enough to compute its decision: the § has place 1 and no number or annexes, and there
+    is no roster. Motions, votes and the like depend on who was there, so they need the whole
+    minutes.
     """
     rows = db.execute(session, _select_paragraph_surroundings(paragraph_id=row.id)).all()
     if not rows or rows[0].needs_whole:
@@ -246,6 +249,7 @@ def load_single_paragraph(session: Session, row: models.Paragraph) -> facts.Minu
 
 
 def _load_charter(session: Session, meeting: Meeting) -> Charter:
+    """Return the charter, adapted to the meeting's body unless that is the board."""
     charter = organisation_queries.get_charter(session)
     return (
         charter if meeting.body.kind is BodyKind.BOARD else charter.adapt_to_body(meeting.body.name)
@@ -403,6 +407,7 @@ def _load_paragraphs(
 
 
 def _convert_written(row: models.Paragraph) -> dict[str, Any]:
+    """Return a §'s version, draft, ruling and summoned proposal as ParagraphFacts fields."""
     return {
         "version": row.version_id,
         "stored_draft": Draft.from_json(row.draft) if row.draft else None,

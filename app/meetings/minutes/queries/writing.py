@@ -215,7 +215,7 @@ class TreatmentRow:
 
 
 def list_case_treatments(session: Session, case_id: int) -> list[TreatmentRow]:
-    """Return the §§ and agenda items about a case, the latest meeting first; one statement."""
+    """Return a case's §§, and its agenda items that have no §, the latest meeting first."""
     mentions = _select_case_mentions(case_id)
     rows = session.execute(
         select(Meeting, mentions.c.heading, mentions.c.number)
@@ -229,6 +229,7 @@ def list_case_treatments(session: Session, case_id: int) -> list[TreatmentRow]:
 
 
 def _select_case_mentions(case_id: int) -> Subquery:
+    """Select a case's §§, and its agenda items that have no §."""
     paragraphs = select(
         models.Paragraph.meeting_id,
         literal(0).label("of_item"),

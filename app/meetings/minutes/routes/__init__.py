@@ -52,7 +52,7 @@ def load_for_writer(day: date) -> tuple[Meeting, MinutesFacts]:
 
 
 def load_writable_or_redirect(day: date) -> tuple[Meeting, MinutesFacts]:
-    """Return the day's meeting and its editable minutes; redirect if they are frozen."""
+    """Return the day's meeting and minutes if the user may write; redirect if frozen."""
     meeting, facts = load_for_writer(day)
     if not facts.writable:
         abort(redirect_to("minutes.read", day=day))

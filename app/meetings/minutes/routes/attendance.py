@@ -222,7 +222,7 @@ def add_person(day: date) -> ViewResponse:
 @routes.pages.route(f"{_PAGE}/uppdrag", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def duties(day: date) -> ViewResponse:
-    """Show and save the chair, secretary, attesters and the meeting's actual times."""
+    """Show and save the chair, secretary, attesters, attestation, actual times and place."""
     meeting, facts = routes.load_for_writer(day)
     form = forms.DutiesForm.of(facts)
     if form.validate_on_submit():
@@ -292,7 +292,7 @@ def _render_person_page(
 @routes.pages.post(f"{_PERSON}/uppgifter")
 @requires(WRITE_MINUTES)
 def details(day: date, attendance_id: int) -> ViewResponse:
-    """Save what is printed after a person's name."""
+    """Save a person's capacity, way of attending, title and organisation."""
     meeting, facts = routes.load_for_writer(day)
     person = db.or_404(facts.attendee(attendance_id))
     form = forms.DetailsForm.of(person)

@@ -70,9 +70,10 @@ def build_decision_view(
 
 
 def ruling_arguments(form: ParagraphForm, *, by_hand: bool) -> dict[str, Any]:
-    """Return the ruling that the form changes, for ``save_paragraph``.
+    """Return the ``save_paragraph`` arguments that set or remove the ruling, if changed.
 
-    Autosave stores a ruling that is half typed. One that is saved ``by_hand`` is checked.
+    Autosave stores a ruling that is half typed. One that is saved ``by_hand`` is validated, and an
+    explanation of a number in it is recorded.
     """
     fields = form.ruling
     if fields is None or not fields.is_answered:
@@ -91,7 +92,7 @@ def ruling_arguments(form: ParagraphForm, *, by_hand: bool) -> dict[str, Any]:
 
 
 def apply_button(session: Session, meeting: Meeting, paragraph: ParagraphFacts) -> bool:
-    """Run the pressed button's action after the § is saved; return False if it is refused."""
+    """Confirm the text or approve as proposed, if pressed; flash and False if refused."""
     action = request.form.get("do")
     common_kwargs: dict[str, Any] = {
         "actor": require_actor(),

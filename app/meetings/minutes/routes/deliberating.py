@@ -101,7 +101,7 @@ class Here:
 
 
 def load_paragraph_context(day: date, place: int) -> Here:
-    """Load the § that the form names, or else the one at the URL's place.
+    """Load the posted § (else the URL's) for a writer; refuse if the minutes are closed.
 
     403 and 404 as in the editor; raises DomainError when the minutes are not open for writing.
     """

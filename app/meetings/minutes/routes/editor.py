@@ -59,7 +59,7 @@ def save_paragraph_form(
     after_save: Callable[[Session], object],
     locked: LockedMinutes,
 ) -> Paragraph | None:
-    """Save a § from its form and return it; None when the form is refused.
+    """Save a § from its form and return it; if refused, keep the text and return None.
 
     Text that could not be saved is stored, and asked about before the minutes are frozen (rule K6).
     The same goes for an edit conflict, where the writer has two texts to merge.
@@ -134,7 +134,7 @@ def edit_paragraph(day: date, place: int) -> ViewResponse:
 @routes.pages.post(routes.PARAGRAPH_PATH)
 @requires(WRITE_MINUTES)
 def save(day: date, place: int) -> ViewResponse:
-    """Save one §, manually or by autosave; the form identifies the §."""
+    """Save the posted §, by hand or by autosave, and run the pressed button's action."""
     del place  # the order may have changed since the page was shown
     meeting, locked = open_for_saving(day)
     facts = locked.facts

@@ -141,7 +141,10 @@ def closed_doors(day: date, place: int) -> ViewResponse:
 @routes.pages.route(f"{routes.PARAGRAPH_PATH}/omedelbart", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def declare_immediate(day: date, place: int) -> ViewResponse:
-    """Confirm, then declare a § attested at once; it is numbered now (rules IMM, NUM)."""
+    """Confirm, then declare a § attested at once, or revoke that (rules IMM, NUM).
+
+    Declaring it numbers the § and those before it.
+    """
     meeting, facts = routes.load_writable_or_redirect(day)
     paragraph = _get_target_paragraph(facts, place)
     if request.method == "POST":

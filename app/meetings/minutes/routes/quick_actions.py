@@ -85,6 +85,7 @@ def take_back(day: date) -> ViewResponse:
 @routes.pages.post(f"{routes.EDITOR_PATH}/justerare")
 @requires(WRITE_MINUTES)
 def choose_attesters(day: date) -> ViewResponse:
+    """Save the attesters ticked in the editor; warn if none is chosen."""
     meeting, facts = routes.load_writable_or_redirect(day)
     if chosen := request.form.getlist("attester", type=int):
         _run_or_flash(shortcuts.choose_attesters, meeting, attester_ids=chosen)
@@ -118,7 +119,7 @@ def tick_presence(day: date) -> ViewResponse:
 @routes.pages.route(f"{routes.PARAGRAPH_PATH}/kom-eller-gick", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def movement(day: date, place: int) -> ViewResponse:
-    """Record that somebody arrived or left at this §."""
+    """Record that somebody arrived or left at this §, and seat any free substitute."""
     meeting, facts = routes.load_writable_or_redirect(day)
     paragraph = routes.find_posted_paragraph(facts) or routes.get_paragraph_or_404(facts, place)
     form = MovementForm.of(facts, paragraph)

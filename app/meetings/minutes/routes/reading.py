@@ -139,7 +139,7 @@ def latest_decisions() -> ViewResponse:
 @routes.pages.get("/beslut/<int(fixed_digits=4):year>")
 @requires(policies.READ_DECISIONS)
 def decisions(year: int) -> ViewResponse:
-    """Show every § of the year with its decision (Beslutsförteckning)."""
+    """Show the year's §§ that the user may read, with decisions (Beslutsförteckning)."""
     if not date.min.year < year <= date.max.year:
         raise NotFound
     session, attested_only = db.session(), _sees_only_attested()
@@ -252,7 +252,7 @@ def freeze(day: date) -> ViewResponse:
 @routes.pages.post("/<day:day>/las")
 @requires(policies.FREEZE_MINUTES)
 def do_freeze(day: date) -> ViewResponse:
-    """Freeze the minutes; a second click finds them frozen and changes nothing."""
+    """Freeze the minutes, closing a meeting still in session; safe to submit twice."""
     meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
     form = _build_freeze_form(meeting)
     service = close_and_freeze if isinstance(form, CloseAndFreezeForm) else freezing.freeze_minutes

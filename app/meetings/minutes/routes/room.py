@@ -447,6 +447,7 @@ def _describe_ended_meeting(meeting: Meeting) -> str:
 
 
 def _build_current_wall(meeting: Meeting) -> Wall | None:
+    """Build the big screen for the current § and this user; None before the first §."""
     room = find_room(db.session(), meeting.id)
     facts = queries.load_minutes(db.session(), meeting.id)
     paragraph = facts.paragraph(room.paragraph_id) if room else None

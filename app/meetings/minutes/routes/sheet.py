@@ -58,7 +58,7 @@ def render_sheet(
     /,
     **context: Any,
 ) -> ViewResponse:
-    """Render the page, or a template that extends it, with ``paragraph`` open."""
+    """Render the minutes editor, or a template that extends it, with ``paragraph`` open."""
     # Checking a ruling against its matter takes queries, so an unchanged one waits for the lock.
     checked = [
         other for other in facts.paragraphs if other is paragraph or _has_changed_ruling(other)
@@ -142,6 +142,7 @@ def _build_row(facts: MinutesFacts, paragraph: ParagraphFacts, *, is_faulty: boo
 
 
 def _list_attester_candidates(facts: MinutesFacts, place: int) -> list[Attendee]:
+    """Return the current attesters, and those serving at the § except chair and secretary."""
     serving_ids = {service.person.id for service in facts.table.serving(place)}
     return [
         person

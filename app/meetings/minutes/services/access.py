@@ -36,7 +36,7 @@ _DELIBERATION = ("yrkanden", "propositionsordning", "omrostningar")
 
 
 def require_writable(session: Session, meeting: Meeting) -> Minutes:
-    """Return the Minutes row; refuse before the meeting is opened and after freezing.
+    """Share-lock the meeting and return its Minutes; refuse unless they are editable.
 
     Takes a shared lock on the meeting until the commit, so that no text changes after the bytes to
     be signed have been rendered. Writers do not block each other.

@@ -123,6 +123,10 @@ def mark_presence(
 
 
 def seat_substitutes(session: Session, meeting: Meeting, changed_ids: Container[int]) -> None:
+    """Seat free substitutes for absent regulars of their own organisation (rule SUB).
+
+    Only pairs that include one of ``changed_ids`` are made.
+    """
     session.flush()
     table = whole.load_minutes(session, meeting.id).table
     for substitute_id, regular_id in match_substitutes(table, changed_ids).items():
@@ -143,6 +147,7 @@ def _merge_with_stored_marks(
 
 
 def _apply_mark(row: Attendance, mark: RosterMark) -> bool:
+    """Set a row's presence and seat from a mark; return whether anything changed."""
     before = (row.present, row.replaces_id)
     row.present, row.replaces_id = mark.present, mark.replaces_id
     return before != (mark.present, mark.replaces_id)
@@ -323,6 +328,7 @@ def prefill_from_replies(attendances: Sequence[Attendance], replies: Sequence[Re
 
 
 def _mark_substitute_present(row: Attendance, regular: Attendance | None) -> None:
+    """Mark a substitute present, and seat them for the regular, if one is given."""
     row.present = True
     if regular is not None and regular.capacity in SEATED:
         row.replaces = regular
@@ -359,6 +365,7 @@ def record_roll_call(
 
 
 def _set_remote(row: Attendance, *, distance: bool) -> bool:
+    """Set a person in the room or remote (video unless audio); return whether it changed."""
     if not distance:
         return set_mode(row, Mode.IN_ROOM)
     if row.mode is not Mode.IN_ROOM:

@@ -205,6 +205,7 @@ def get_pending_signer(actor: Actor | None, version: MinutesVersion, person_id: 
 
 
 def _check_bytes_and_day(version: MinutesVersion, sha256: str, attested_on: date) -> None:
+    """Refuse a signature on other bytes, or dated before the freezing or in the future."""
     if sha256 != version.sha256:
         raise DomainError("attest.other_bytes")
     frozen_on = clock.local_date(version.frozen_at)
@@ -215,6 +216,10 @@ def _check_bytes_and_day(version: MinutesVersion, sha256: str, attested_on: date
 
 
 def _finish_when_all_have_signed(session: Session, actor: Actor | None, version_id: int) -> None:
+    """Once all have signed, mark the minutes attested, register them and call the hook.
+
+    For a § attested at once, only its hook is called.
+    """
     session.flush()
     version = queries.get_version(session, version_id)
     if version.waiting:
@@ -324,6 +329,7 @@ def record_decision(
 
 
 def _signed_clauses(version: MinutesVersion) -> dict[int, list[str]]:
+    """Return the att-satser of a frozen version by § number."""
     return {row["tal"]: row["beslut"] for row in version.data["paragrafer"]}
 
 
@@ -398,6 +404,7 @@ def list_extractable_versions(session: Session, meeting: Meeting) -> Sequence[Mi
 def _choose_extract_version(
     session: Session, meeting: Meeting, numbers: Sequence[int]
 ) -> MinutesVersion:
+    """Return the attested minutes, else the one chosen §'s own version; or refuse."""
     versions = list_extractable_versions(session, meeting)
     if not versions:
         raise DomainError("extract.not_attested")
@@ -473,6 +480,7 @@ def extract_filename(day: date, numbers: Sequence[int]) -> str:
 
 
 def _check_numbers(numbers: Sequence[int], valid_numbers: Sequence[int]) -> None:
+    """Refuse an extract with no §, or with a § that the version does not have."""
     if not numbers:
         raise DomainError("extract.no_paragraphs", field="numbers")
     for number in numbers:
@@ -481,6 +489,7 @@ def _check_numbers(numbers: Sequence[int], valid_numbers: Sequence[int]) -> None
 
 
 def _get_certifier(actor: Actor | None) -> tuple[str, str]:
+    """Return the name and first role of the user who certifies; empty without a user."""
     if actor is None:
         return "", ""
     roles = [role for role in Role if role in actor.roles]
@@ -506,6 +515,7 @@ def verify_minutes(session: Session) -> list[Verification]:
 def _check_versions(
     session: Session, versions: Sequence[MinutesVersion], attestations: Sequence[Attestation]
 ) -> Iterator[Finding]:
+    """Report versions whose file or logged checksum differs, or that lack a signature."""
     by_version, by_paragraph = (
         {row.subject_id: row.details.get("sha256") for row in list_audit_entries(session, action)}
         for action in ("minutes.frozen", "minutes.frozen_at_once")

@@ -81,6 +81,7 @@ def add_change(
 def _check_service(
     session: Session, meeting: Meeting, row: Attendance, replaces_id: int | None, *, vacant: bool
 ) -> None:
+    """Refuse service unless it is by a substitute, for a regular or a vacant seat."""
     if row.capacity is not Capacity.SUBSTITUTE:
         raise DomainError("attendance.only_substitutes", field="kind")
     if vacant:
@@ -198,6 +199,7 @@ def remove_change(
 def _audit_change(
     session: Session, actor: Actor | None, meeting: Meeting, row: Attendance, action: str
 ) -> None:
+    """Log an attendance change; refuse it if it alters a § frozen by itself (rule IMM)."""
     access.audit_roster_change(
         session, actor, meeting, action, f"ändrade närvaron för {row.person.name}"
     )
@@ -299,7 +301,7 @@ def _assign_recusal_substitute(
 
 
 def _get_freed_seat_id(facts: MinutesFacts, person: Attendee, change: Change) -> int | None:
-    """Return the id of the regular whose seat the recusal frees; None for a vacant seat."""
+    """Return the regular whose seat a recusal frees (None if vacant); raise if none is."""
     if change.takes_out and person.seated:
         return person.id
     services = facts.table.serving(change.first, change.question)

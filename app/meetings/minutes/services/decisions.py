@@ -160,6 +160,7 @@ def replace_typed_clauses(session: Session, row: Paragraph, texts: Sequence[str]
 
 
 def list_typed_clauses(session: Session, row: Paragraph) -> list[str]:
+    """Flush, reload the minutes, and return the §'s att-satser that are edited as text."""
     return [clause.text for clause in compute_decision(*reload_paragraph_facts(session, row)).typed]
 
 

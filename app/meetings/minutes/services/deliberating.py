@@ -96,10 +96,10 @@ class LockedParagraph:
         version: int,
         write: Callable[[Row], None],
     ) -> Row:
-        """Create or update an act's row through ``write``, unless it is unchanged (rule O4).
+        """Create or update an act through ``write``, log it, and recompute the decision.
 
-        A new act goes last. So does one that somebody has removed meanwhile, so that nothing typed
-        is lost.
+        An unchanged act is left alone (rule O4). A new act goes last. So does one that somebody has
+        removed meanwhile, so that nothing typed is lost.
 
         Raises:
             EditConflict: when somebody else changed it since ``version``, with both texts.
@@ -139,7 +139,7 @@ class LockedParagraph:
         return differing
 
     def remove_act(self, session: Session, actor: Actor | None, part: ActKind, row_id: int) -> None:
-        """Delete an act's row, and keep its wording in the audit log (rule O4)."""
+        """Delete an act, log its wording (rule O4), and recompute the decision."""
         wording = self._describe(self.happened.find(part, row_id))
         if part is ActKind.PROPOSITION:
             self.close_gap(session, row_id)
@@ -151,6 +151,7 @@ class LockedParagraph:
         self._update_decision(session, part)
 
     def _update_decision(self, session: Session, part: ActKind) -> None:
+        """Recompute and store the decision if this kind of act can affect it."""
         if part in {ActKind.MOTION, ActKind.PROPOSITION, ActKind.BALLOT}:
             store_decision(session, self.paragraph)
 
@@ -301,6 +302,7 @@ def _require_voters_on_roster(facts: MinutesFacts, ballot: BallotFacts) -> None:
 
 
 def _clean_question_ballot(paragraph: ParagraphFacts, ballot: BallotFacts) -> BallotFacts:
+    """Validate a yes/no ballot's question, and clear the fields it has no use for."""
     question = question_of(paragraph, ballot)
     if question is None:
         raise DomainError("question.unknown", field="sides")
@@ -316,6 +318,7 @@ def _clean_question_ballot(paragraph: ParagraphFacts, ballot: BallotFacts) -> Ba
 
 
 def _clean_election_ballot(ballot: BallotFacts) -> BallotFacts:
+    """Refuse missing or duplicate candidates, and clear the fields of a yes/no ballot."""
     stripped = [
         CandidateFacts(candidate.name.strip(), candidate.votes) for candidate in ballot.candidates
     ]
@@ -409,7 +412,7 @@ def save_motion(
 
 
 def _tidy_motion(paragraph: ParagraphFacts, motion: MotionFacts) -> MotionFacts:
-    """Return the motion without what its kind has no use for.
+    """Validate a motion's parts, target and ruling, and drop what its kind does not use.
 
     An amendment must name what it replaces, unless there is only one thing that it can replace.
     """
@@ -444,6 +447,7 @@ def _tidy_motion(paragraph: ParagraphFacts, motion: MotionFacts) -> MotionFacts:
 
 
 def _check_motion(facts: MinutesFacts, place: int, motion: MotionFacts) -> None:
+    """Refuse a motion without movers or required text, or by someone who may not move."""
     if not motion.movers:
         raise DomainError("motion.mover_missing", field="movers")
     if motion.kind in motions.NEEDS_TEXT and not (motion.text or motion.ruling):
@@ -660,6 +664,7 @@ def save_dissent(
 
 
 def _check_dissent(locked: LockedParagraph, dissent: DissentFacts) -> None:
+    """Refuse an ineligible, duplicate or late dissent, or one for a removed motion."""
     facts, deliberation = locked.facts, locked.happened
     possible_dissenters = acts.list_possible_dissenters(facts, locked.place)
     _require_eligible(
@@ -738,6 +743,7 @@ def remove_from_paragraph(
 
 
 def _referenced_motions(deliberation: Deliberation) -> set[int | None]:
+    """Return the ids of the motions that a proposition, ballot or other motion refers to."""
     sides = [
         side
         for proposition in deliberation.propositions

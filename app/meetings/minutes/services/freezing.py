@@ -129,7 +129,7 @@ def freeze_minutes(
     without_unsaved: bool = False,
     without_left_out: bool = False,
 ) -> MinutesVersion:
-    """Number the §§ and freeze the minutes as a document for the signers.
+    """Number the §§, freeze and register the minutes, and e-mail the signers.
 
     ``version`` is the fingerprint of the text that was read; None trusts the present text. Safe to
     run again: minutes that are frozen already are returned as they are. ``without_unsaved`` accepts
@@ -194,6 +194,7 @@ def _require_complete_and_unchanged(
 
 
 def _add_full_version(session: Session, actor: Actor | None, facts: MinutesFacts) -> MinutesVersion:
+    """Render and store the whole minutes as the next version to sign, and log it."""
     new_version = _add_version(
         session,
         actor,
@@ -355,7 +356,7 @@ def freeze_immediate(
     paragraph_id: int,
     version: str | None = None,
 ) -> MinutesVersion:
-    """Freeze one § by itself as a document for its own signers (rules IMM, ATT).
+    """Freeze and register one § by itself, and e-mail its signers (rules IMM, ATT).
 
     ``version`` is the fingerprint of what was read; None trusts the present text. Safe to run
     again: a § that is frozen already is returned as it is.
@@ -458,10 +459,10 @@ def on_attested_immediately(
 def declare_immediate(
     session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int
 ) -> Paragraph:
-    """Declare a § attested at once, add the att-sats, and number it now (rules IMM, NUM).
+    """Declare a § attested at once, and number it and those before it (rules IMM, NUM).
 
-    Earlier §§ without numbers get theirs too, so that the meeting's numbers stay in order; later
-    ones continue from there. None of the numbered §§ can be moved or removed after that.
+    Its att-sats is added. Numbering the earlier §§ keeps the meeting's numbers in order; later ones
+    continue from there. None of the numbered §§ can be moved or removed after that.
 
     Raises:
         DomainError: ``immediate.no_decision``, ``immediate.no_quorum`` (rule F13);

@@ -27,6 +27,7 @@ if TYPE_CHECKING:
 
 
 def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
+    """Return why the meeting cannot be recorded as held (not begun, no seats), or None."""
     if meeting.hours.begins > clock.now():
         return DomainError("meeting.not_held_yet")
     if not organisation_queries.list_seats_on(

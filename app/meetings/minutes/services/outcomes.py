@@ -96,6 +96,7 @@ def _store_outcome(
     draft: Draft,
     ending: Ending,
 ) -> None:
+    """Store the draft's decision, mark the § as reviewed, and log the outcome."""
     texts = store_decision(session, row, draft).texts
     row.from_proposal = False
     replaced = [("Att-sats", text) for text in paragraph.clauses if text not in texts]
@@ -111,6 +112,10 @@ def _store_outcome(
 
 
 def _validate_outcome(facts: MinutesFacts, paragraph: ParagraphFacts, ending: Ending) -> None:
+    """Refuse an outcome without the quorum, reason or later day that it needs.
+
+    A § that is attested at once cannot be withdrawn.
+    """
     has_quorum = facts.table.quorum(paragraph.place).reached
     if ending.outcome not in outcomes.list_allowed_outcomes(has_quorum=has_quorum):
         raise DomainError("outcome.no_quorum", field="outcome", body=facts.body_name)

@@ -192,6 +192,7 @@ def _ruling_problems(
     decision: Decision,
     matter: RuledMatter | None,
 ) -> Iterator[Problem]:
+    """Yield a problem if the §'s ruling is missing or could not take effect."""
     ruling, motion = decision.ruling, decision.ruling_motion
     if ruling is None:
         if matter and _lacks_ruling(session, matter, paragraph, decision):

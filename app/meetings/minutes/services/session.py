@@ -70,6 +70,7 @@ def open_meeting(
 
 
 def begin_minutes(session: Session, meeting: Meeting, opened_at: time | None) -> Minutes:
+    """Create a meeting's Minutes row, its initial roster, and its §§ from the agenda."""
     minutes = Minutes(meeting_id=meeting.id, opened_at=opened_at or meeting.starts_at)
     session.add(minutes)
     session.add_all(_build_initial_roster(session, meeting))
@@ -79,7 +80,7 @@ def begin_minutes(session: Session, meeting: Meeting, opened_at: time | None) ->
 
 
 def _build_initial_roster(session: Session, meeting: Meeting) -> list[Attendance]:
-    """Return the body's seats, the office and the invited, each person once."""
+    """Build the roster of members, office and guests, with replies and default duties."""
     rows_by_person: dict[int, Attendance] = {}
     seats = organisation_queries.list_seats_on(
         session, body_id=meeting.body_id, day=meeting.held_on
@@ -326,6 +327,7 @@ def _format_closing_sentence(meeting: Meeting, minutes: Minutes) -> str:
 
 
 def _write_closing(session: Session, meeting: Meeting, sentence: str) -> None:
+    """Put the closing sentence in an empty closing §, else in the last §'s notes."""
     paragraphs = queries.list_paragraphs(session, meeting.id)
     last = next((p for p in paragraphs if p.standing is StandingPart.CLOSING), None)
     if last is not None and not last.background:
@@ -337,6 +339,7 @@ def _write_closing(session: Session, meeting: Meeting, sentence: str) -> None:
 def _rewrite_closing(
     session: Session, meeting: Meeting, old_sentence: str, new_sentence: str
 ) -> None:
+    """Replace the closing sentence in every § that has it and is not frozen by itself."""
     for row in queries.list_paragraphs(session, meeting.id):
         if old_sentence in f"{row.background}\n{row.notes}" and not frozen.has_immediate_version(
             session, row.id
@@ -516,6 +519,7 @@ def set_duties(
 def _check_duties(
     chair: Attendance | None, secretary: Attendance | None, attesters: Sequence[Attendance]
 ) -> None:
+    """Refuse a non-member chair or attester, and an attester absent or with another duty."""
     if chair is not None and chair.capacity not in BOARD:
         raise DomainError("minutes.only_board_attests", field="chair")
     for row in attesters:
@@ -530,6 +534,7 @@ def _check_duties(
 
 
 def _comes_later(row: Attendance) -> bool:
+    """Return whether a person has an exception that makes them present at some §."""
     return any(c.kind in {ChangeKind.ARRIVED, ChangeKind.PRESENT} for c in row.changes)
 
 

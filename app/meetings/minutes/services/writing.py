@@ -232,6 +232,7 @@ def _write_order(session: Session, order: Sequence[int]) -> None:
 
 
 def _require_spans_stay_ordered(session: Session, meeting: Meeting, order: Sequence[int]) -> None:
+    """Refuse an order in which an attendance exception would end before it begins."""
     for change in writing.list_attendance_changes(session, meeting.id):
         last_id = change.to_paragraph_id
         if last_id is not None and order.index(last_id) < order.index(change.from_paragraph_id):

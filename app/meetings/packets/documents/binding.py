@@ -64,7 +64,7 @@ def render_front_pages(
 
 
 def _draw_heading(canvas: Canvas, contents: Contents, made_at: datetime) -> float:
-    """Draw the meeting's name, time and place, and return the y where the contents begin."""
+    """Draw the cover's heading, draft note and footer; return the y of the contents."""
     canvas.setFont(BODY, 11)
     canvas.drawString(MARGIN, _HEIGHT - MARGIN - 8, replace_unsupported_chars(contents.association))
     y = _HEIGHT - MARGIN - 62

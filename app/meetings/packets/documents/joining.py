@@ -190,6 +190,7 @@ class Joiner:
     def _write_page(
         self, page: PageObject, numbers: Mapping[Key, int], stamp: str, links: Sequence[Link]
     ) -> None:
+        """Write one page with its stamp and page number; ``links`` replace its annotations."""
         stamp_number = self._next_object_number()
         self._write_stream(
             stamp_number, build_stamp_stream(page, stamp, f"{self._page + 1} ({self._total})")

@@ -93,12 +93,14 @@ class _CannotShow(Exception):  # noqa: N818 -- an answer: the Swedish reason on 
 def _write_part(
     content: bytes, stamp: str, path: Path, *, left_out: bool = False
 ) -> binding.PaperPdf:
+    """Write a PDF to ``path`` and count its pages; raise Unreadable if it is broken."""
     pages = len(joining.parse_pdf(content).pages)
     path.write_bytes(content)
     return binding.PaperPdf(stamp, path, pages, left_out)
 
 
 def _convert_to_pdf(paper: Paper) -> bytes:
+    """Convert a paper to PDF; raise _CannotShow for an unsupported type or bad image."""
     conversion = get_conversion(paper.media_type)
     if conversion is Conversion.NONE:
         raise _CannotShow(_REASON_UNSUPPORTED)
@@ -144,6 +146,10 @@ def build_next_packet() -> bool:
 
 
 def _build_packet(lease: Lease) -> None:
+    """Convert the summons and annexes, bind and store the packet, and save the progress.
+
+    If summons e-mails wait for the packet, all unscanned files are scanned first.
+    """
     with db.new_session(read_only=True) as session:
         meeting_id = session.get_one(Packet, lease.row_id).meeting_id
         meeting = agenda_queries.get_meeting(session, meeting_id)
@@ -172,13 +178,17 @@ def _build_packet(lease: Lease) -> None:
 
 
 def _save_progress(lease: Lease, done_count: int) -> None:
+    """Save how many papers are done, and extend the job's lease."""
     with packets.locked(lease) as (_, packet):
         packet.done_papers = done_count
         packet.claimed_until = clock.now() + packets.lease_duration
 
 
 def _finish(lease: Lease, contents: Contents, file: BinaryIO, *, pages: int, left_out: int) -> None:
-    """Store the packet as the next version of the meeting's packet, in the same commit as DONE."""
+    """Store the packet, mark the job done, and attach it to waiting summons e-mails.
+
+    It is stored as the next version of the meeting's packet, in the same commit as DONE.
+    """
     with packets.locked(lease) as (session, packet):
         previous_packet = queries.find_newest_packet(
             session, packet.meeting_id, states={JobState.DONE}

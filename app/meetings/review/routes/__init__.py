@@ -67,7 +67,7 @@ def newest(day: date) -> ViewResponse:
 @pages.get("/<int:version_id>")
 @requires(READ_REVIEW)
 def review(day: date, version_id: int) -> ViewResponse:
-    """Show one version with the comments on it, and to a signer what has changed."""
+    """Show a version with its comments and changes, and record a signer's reading."""
     version = _get_version_or_404(day, version_id, READ_REVIEW)
     actor = require_actor()
     if services.is_open(version) and version.is_signer(actor.person_id):
@@ -145,7 +145,7 @@ def _run_signer_action(
 @pages.post("/<int:version_id>/skicka-tillbaka")
 @requires(JUDGE_MINUTES)
 def refuse(day: date, version_id: int) -> ViewResponse:
-    """Send the minutes back to the secretary with a reason."""
+    """Send the minutes back with a reason, which voids the version and its signatures."""
     version = _get_version_or_404(day, version_id, JUDGE_MINUTES)
     form = RefusalForm()
     if form.run_on_submit(services.send_back, version_id=version.id):
@@ -174,6 +174,7 @@ def reopen(day: date, comment_id: int) -> ViewResponse:
 def _change_comment_state(
     day: date, comment_id: int, service: Callable[..., Any], success_message: str
 ) -> ViewResponse:
+    """Authorize, resolve or reopen a comment through ``service``, and redirect to its §."""
     session = db.session()
     meeting = agenda_queries.get_meeting_on(session, day)
     if not require_actor().may(READ_MINUTES, meeting):
@@ -319,6 +320,7 @@ def _build_margins(
     *,
     open_: bool,
 ) -> dict[int, Beside]:
+    """Build the comments, changes since last read and comment form for each place."""
     context = version.data
     labels, ids_by_number = (
         domain.map_labels_by_place(context),

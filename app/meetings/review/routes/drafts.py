@@ -54,6 +54,7 @@ def _get_meeting(day: date) -> Meeting:
 @pages.get("/utkast")
 @requires(REVIEW_DRAFT)
 def draft(day: date) -> ViewResponse:
+    """Show the draft minutes for comments; redirect to the signing once they are frozen."""
     meeting = _get_meeting(day)
     if minutes.find_current_version(db.session(), meeting.id) is not None:
         return redirect_to("signing.attestation", day=day)
@@ -63,6 +64,7 @@ def draft(day: date) -> ViewResponse:
 @pages.post("/utkast/skicka")
 @requires(WRITE_MINUTES)
 def send_draft(day: date) -> ViewResponse:
+    """E-mail the chairs a link to the draft, and warn if it may not reach them."""
     meeting, form = get_meeting_for_minutes(day, WRITE_MINUTES), Form()
     names = form.run_for_result(drafts.send_draft, actor=require_actor(), meeting=meeting)
     form.flash_errors()
@@ -107,6 +109,7 @@ def comment_on_draft(day: date) -> ViewResponse:
 @pages.post("/utkast/klar")
 @requires(REVIEW_DRAFT)
 def finish_reading(day: date) -> ViewResponse:
+    """Notify the draft's sender that the user has finished reading it."""
     form = Form()
     if form.run_service(drafts.finish_reading, actor=require_actor(), meeting=_get_meeting(day)):
         flash("Sekreteraren får veta att du har läst klart.", "success")

@@ -57,7 +57,9 @@ def notify_earlier_signers(session: Session, actor: Actor | None, version: Minut
 def _lock_open_version(
     session: Session, version_id: int, signer: Actor | None = None
 ) -> MinutesVersion:
-    """Return the version, with its meeting locked, while it waits for signatures.
+    """Lock the meeting and return the version; refuse unless it awaits signatures.
+
+    If ``signer`` is given, that user must be one of its signers.
 
     Raises:
         DomainError: ``review.not_open``; ``review.not_signer`` unless ``signer`` is one.
@@ -221,6 +223,7 @@ def _unlock_version(session: Session, actor: Actor, version: MinutesVersion, rea
 def _notify_office(
     session: Session, version: MinutesVersion, refusal: models.ReviewRefusal
 ) -> None:
+    """E-mail everyone in the office that a signer has sent the minutes back."""
     office = organisation.list_office_seats(session, clock.today())
     for email, name in {row.email: row.name for row in office if row.email}.items():
         notifications.queue_sent_back(
@@ -269,6 +272,7 @@ def send_due_reminders(session: Session) -> None:
 
 
 def _send_scheduled_reminder(session: Session, signer: WaitingSigner, today: date) -> None:
+    """Queue and log a signer's reminder, and record it so that it is not sent again."""
     version = minutes.get_version(session, signer.version_id)
     session.add(
         models.ReviewReminder(

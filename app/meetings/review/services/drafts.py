@@ -32,6 +32,7 @@ def list_chairs(facts: MinutesFacts) -> list[SignerFacts]:
 
 
 def _lock_draft(session: Session, meeting: Meeting) -> MinutesFacts:
+    """Lock the meeting and return its minutes; refuse unless they are still a draft."""
     agenda_queries.lock_meeting(session, meeting.id)
     session.refresh(meeting)
     facts = minutes.load_minutes(session, meeting.id)

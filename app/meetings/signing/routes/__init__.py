@@ -81,10 +81,11 @@ def route_for_minutes_and_paragraph(
 
 
 def get_readable_version(day: date, number: int | None) -> MinutesVersion:
-    """Return the day's frozen version, of the minutes or of one §; 404 while it is a draft.
+    """Return the frozen minutes or § if the user may read it; 404 while it is a draft.
 
     403 for a user outside the body, 404 for one who may not read it (rule O5). Its signers get in
-    even if their seat has ended since.
+    even if their seat has ended since. After unlocking, the office and the signers are redirected
+    to the review.
     """
     session, actor = db.session(), current_actor()
     meeting = agenda_queries.get_meeting_on(session, day)
@@ -239,7 +240,7 @@ def _build_external_context(version: MinutesVersion, *, office: bool) -> dict[st
 
 
 def _build_signer_context(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
-    """Build the page context that only a user whose signature is awaited sees."""
+    """Build the signing form's context for an awaited signer, and record their reading."""
     session, actor = db.session(), require_actor()
     if not version.waits_for(actor.person_id):
         return {"sign": None}

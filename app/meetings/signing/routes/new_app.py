@@ -12,6 +12,7 @@ _KEY = "new-app"
 
 
 def offer_key() -> factors.AppKey:
+    """Return the offered secret as a key to add to the user's authenticator app."""
     return factors.build_app_key(db.session(), offer_secret(), _get_login().email)
 
 
@@ -27,6 +28,7 @@ def offer_secret() -> str:
 
 
 def forget_secret() -> None:
+    """Remove the offered authenticator secret from the session cookie."""
     flask.session.pop(_KEY, None)
 
 

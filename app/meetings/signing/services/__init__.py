@@ -107,10 +107,10 @@ def record_signatures(
     request: SigningRequest | None = None,
     stored_evidence: FileVersion | None = None,
 ) -> list[Attestation]:
-    """Store the evidence and add each verified signature to the version (rule ATT).
+    """Store the evidence, add each signature, and cancel the signers' open requests.
 
-    ``request`` is the signing request that this completes. ``stored_evidence`` is an evidence file
-    that is stored already.
+    See rule ATT. ``request`` is the signing request that this completes. ``stored_evidence`` is an
+    evidence file that is stored already.
 
     Raises:
         DomainError: what :func:`minutes_services.sign_version` raises; then nothing is kept.
@@ -213,6 +213,7 @@ def sign_with_new_app(
 
 
 def _get_version_for_signer(session: Session, actor: Actor, version_id: int) -> MinutesVersion:
+    """Return the version if the user may sign it now in Klubba; else raise DomainError."""
     version = minutes_services.get_signable_version(session, version_id)
     refuse_while_sent(session, version.id)
     # Checked before the code, so that a second tab reports the signature and not a used code.
@@ -343,6 +344,7 @@ def make_attested_document(
 def _render_attested_document(
     session: Session, actor: Actor | None, version_id: int
 ) -> FileVersion:
+    """Render, store and log the document with the signatures filled in."""
     version = minutes.get_version(session, version_id)
     source = version.file_version
     kind = KINDS[source.document.kind]

@@ -262,6 +262,10 @@ class UploadSigningClient:
         return payload
 
     def _call(self, method: str, path: str, body: object = None) -> bytes:
+        """Call the service and return the response body; raise unless the status is 2xx.
+
+        No answer, 5xx and 429 raise ServiceDown, to be retried; other statuses raise DomainError.
+        """
         parts = urlsplit(self.settings.address)
         request_body = None if body is None else json.dumps(body).encode()
         headers = {"Authorization": f"Bearer {self.token}", "Content-Type": "application/json"}
@@ -325,6 +329,7 @@ def load_signing_config(app_settings: Settings) -> SigningConfig:
 
 @lru_cache(maxsize=256)
 def _load_options_file(path: Path | None) -> SigningOptions:
+    """Load and cache the signing options from a TOML file; the defaults without a path."""
     if path is None:
         return SigningOptions()
     try:

@@ -185,6 +185,7 @@ def _process_and_record_errors(lease: Lease) -> None:
 
 
 def _process_request(lease: Lease) -> None:
+    """Run a request's next step: await the PDF, send it, poll, or fetch the signatures."""
     service = _get_upload_service()
     with db.new_session(read_only=True) as session:
         state, order = _load_order(session, lease)
@@ -230,6 +231,7 @@ def _find_pdf_to_send(session: Session, request: SigningRequest) -> FileVersion 
 
 
 def _wait_for_pdf(lease: Lease) -> None:
+    """Request the PDF to send and reschedule; fail the request if the export failed."""
     with requests.locked(lease) as (session, request):
         version = minutes.get_version(session, request.minutes_version_id)
         export = sealing.request_pdf(session, source=version.file_version, sealed=False)
@@ -256,6 +258,7 @@ def _finish(lease: Lease, verified: VerifiedSignatures) -> None:
 
 
 def _schedule_next_poll(request: SigningRequest, *, tries: int) -> None:
+    """Set the failure count and the next poll's time, and clear the trouble message."""
     request.tries = tries
     request.trouble = ""
     request.next_at = clock.now() + domain.retry_delay(tries)

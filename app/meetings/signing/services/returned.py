@@ -78,6 +78,7 @@ def receive_signed(
 
 
 def _require_same_pages(sent: bytes, returned: bytes) -> PdfComparison:
+    """Compare the PDFs; refuse if the returned one is unreadable or a sent page differs."""
     try:
         comparison = compare_pdfs(sent, returned)
     except UnreadablePdf as error:
@@ -90,6 +91,7 @@ def _require_same_pages(sent: bytes, returned: bytes) -> PdfComparison:
 
 
 def _check_seals(content: bytes) -> list[SignatureCheck]:
+    """Check a PDF's signatures without trusting any issuer; empty if it is unreadable."""
     from app.meetings.signing.services import cms  # noqa: PLC0415 -- large libraries, seldom used
 
     try:
@@ -187,6 +189,7 @@ def _check_file_intact(file: FileVersion) -> list[str]:
 
 
 def _check_evidence(proof: SignatureEvidence) -> Iterator[str]:
+    """Report an evidence file that is damaged, or does not cover what was to be signed."""
     if faults := _check_file_intact(proof.file):
         yield from faults
     elif proof.sent is not None:

@@ -81,6 +81,7 @@ def collect_texts(
 
 
 def normalise_text(text: str) -> str:
+    """Strip a plain text and unify its line breaks; rich text is returned unchanged."""
     return text if has_own_blocks(text) else "\n".join(text.strip().splitlines())
 
 
@@ -143,6 +144,7 @@ class InitiativePage:
 
     @property
     def chapter(self) -> Chapter:
+        """The printed page; participants and goals are left out if papers are secret."""
         facts = self.facts
         period = f"{format_day(facts.starts_on)}–{format_day(facts.ends_on)}"
         parts: list[Part] = [

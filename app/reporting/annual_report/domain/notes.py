@@ -73,6 +73,7 @@ def number_notes(notes: Iterable[OwnNote], computed: Iterable[Part]) -> Iterator
 
 
 def has_references(text: str) -> bool:
+    """Return whether a text refers to a note by number, such as "not 3"."""
     return _REFERENCE.search(text) is not None
 
 

@@ -168,7 +168,7 @@ _CUSTOM_ANNEX = SectionTemplate(
 )
 _ANNEX_PREFIX = "annex-"
 
-# Without these there is no document, whatever a note says.
+# A document cannot be frozen without these tables; no explanation can replace them.
 ESSENTIAL_EXHIBITS = {
     PaperKind.ANNUAL: ("income_statement", "balance_sheet"),
     PaperKind.INTERIM: ("income_statement",),
@@ -322,6 +322,7 @@ class Draft:
         return (*tables, *notes.number_notes(own_notes, tables), *closing, *pictures)
 
     def _get_exhibits(self, key: str) -> Sequence[Part]:
+        """Return the parts for an exhibit key; goals give way to a Styrkort annex."""
         if key == GOALS and self.goals and AnnexKind.SCORECARD in self.annex_order:
             return [f"Förbundets mål redovisas i bilagan {ANNEX_LABELS[AnnexKind.SCORECARD]}."]
         if key in {GOALS, BOARD}:
@@ -479,6 +480,7 @@ class Draft:
         return sorted(flaws, key=lambda flaw: not flaw.stops)
 
     def _list_unreviewed(self) -> list[Flaw]:
+        """Return one warning that names the initiatives whose texts are not reviewed."""
         unread = [page.facts for page in self.pages if page.needs_review]
         text = (
             f"Insatsägarens text om {join_words(facts.name for facts in unread)} är inte granskad. "
@@ -493,6 +495,7 @@ class Draft:
         return [HEADINGS[key] for key in needed if key not in self.computed.exhibits]
 
     def _iter_figure_flaws(self) -> Iterator[Flaw]:
+        """Yield missing essential tables, or else unexplained checks and bad explanations."""
         if self.missing_essential_headings:
             stopping = (missing for missing in self.computed.lacks if missing.stops)
             lacks = [Flaw(missing.text, stops=True, href=missing.href) for missing in stopping]

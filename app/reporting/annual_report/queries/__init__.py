@@ -41,6 +41,7 @@ from app.reporting.annual_report.models import (
 
 
 def _select_current() -> Select[YearDocument]:
+    """Select the documents that have not been replaced by a correction."""
     return select(YearDocument).where(YearDocument.replaced_on.is_(None))
 
 
@@ -55,7 +56,7 @@ def find_document(session: Session, kind: PaperKind, year: int) -> YearDocument 
 
 
 def get_document(session: Session, document_id: int, *, locked: bool = False) -> YearDocument:
-    """Return a document by id; ``locked`` reloads it and locks the row until the commit.
+    """Return a document by id, rejecting a replaced one; ``locked`` locks and reloads it.
 
     Raises:
         NotFound: when there is none.
@@ -84,7 +85,7 @@ def map_documents_by_kind(session: Session, year: int) -> dict[PaperKind, YearDo
 
 
 def list_documents(session: Session) -> Sequence[YearDocument]:
-    """Return every document, the latest year first."""
+    """Return every document that has not been replaced, the latest year first."""
     ordered = _select_current().order_by(YearDocument.year.desc(), YearDocument.kind)
     return session.scalars(ordered).all()
 
@@ -205,6 +206,7 @@ def load_progress(session: Session, document: YearDocument) -> progress.Document
 
 @db.prepared
 def _select_in_progress() -> Select[YearDocument]:
+    """Select once-frozen documents: annual ones until closed, others until sent."""
     return (
         _select_current()
         .where(
@@ -254,6 +256,7 @@ def describe_correction(session: Session, document: YearDocument | None) -> str:
 
 
 def _get_audit_detail(session: Session, document: YearDocument, action: str, detail: str) -> str:
+    """Return a detail from the document's latest audit entry for an action, or ""."""
     entries = (
         entry
         for entry in audit_log.list_entries(session, document)

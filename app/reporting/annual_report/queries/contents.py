@@ -81,7 +81,7 @@ def _to_term(seat: organisation.SeatRow) -> board.Term:
 
 
 def list_initiatives(session: Session, last_day: date) -> list[initiatives.InitiativeFacts]:
-    """Return the initiatives that ran between New Year and ``last_day``, by name."""
+    """Return facts and texts of uncancelled initiatives in the year up to ``last_day``."""
     running_initiatives = session.scalars(
         select(Initiative)
         .where(Initiative.starts_on <= last_day, Initiative.ends_on >= date(last_day.year, 1, 1))
@@ -141,6 +141,7 @@ def _find_describing_application(initiative: Initiative, last_day: date) -> Appl
 
 
 def _load_answers(session: Session, ids: Iterable[int]) -> dict[int, dict[str, dict[str, Any]]]:
+    """Load the initiative and target group sections of applications, by id and key."""
     answers: dict[int, dict[str, dict[str, Any]]] = defaultdict(dict)
     for section in session.scalars(
         select(ApplicationSection)

@@ -50,7 +50,7 @@ def list_public_documents(session: Session) -> list[YearDocument]:
 
 
 def list_withheld_documents(session: Session, case_id: int) -> list[YearDocument]:
-    """Return the published documents that the mark on one case keeps off the web."""
+    """Return the published documents that one case's secrecy mark keeps off the web."""
     names = list_names_hidden_by(session, case_id)
     return [
         document

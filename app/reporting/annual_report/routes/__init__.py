@@ -386,6 +386,7 @@ def list_document_tasks(session: Session, actor: Actor, _today: date) -> list[Ta
 
 
 def _find_task(session: Session, actor: Actor, year_document: YearDocument) -> Task | None:
+    """Return the user's next task for a document: to sign, to audit, or the office's."""
     if year_document.state is DocumentState.ADOPTED and actor.may(domain.SIGN_DOCUMENT):
         if any(
             signer.person_id == actor.person_id

@@ -39,6 +39,7 @@ _ANNEX_REPLACED_MESSAGE = (
 
 
 def _get_document_in_state(year: int, slug: str, *states: DocumentState) -> YearDocument:
+    """Load a document with write permission; redirect unless it is in a given state."""
     return redirect_unless_state(get_document_or_404(year, slug, WRITE_DOCUMENT), *states)
 
 

@@ -205,7 +205,7 @@ def load_paper(session: Session, document: YearDocument) -> WholeDocument:
 
 
 def find_plan_for_consultation(session: Session, year: int) -> WholeDocument | None:
-    """Return a year's verksamhetsplan for samråd, unless something would stop its freezing."""
+    """Return a year's unadopted verksamhetsplan, unless flawed or naming a secret."""
     document = queries.map_documents_by_kind(session, year).get(PaperKind.PLAN)
     if document is None:
         return None

@@ -45,7 +45,7 @@ if TYPE_CHECKING:
 def freeze_document(
     session: Session, *, actor: Actor, document_id: int, release_reason: str = ""
 ) -> None:
-    """Snapshot a draft's text, figures and Word file, and update any agenda that has it.
+    """Freeze a draft as a Word file, hold a plan's budget, and update open agendas.
 
     Raises:
         DomainError: ``year_document.frozen``; ``.flawed`` while a field cannot be filled, a text is
@@ -132,6 +132,7 @@ def reopen_document(session: Session, *, actor: Actor, document_id: int) -> None
 def _return_to_draft(
     session: Session, actor: Actor | None, document: YearDocument, message: str, sent_back: str = ""
 ) -> None:
+    """Reopen a document, releasing its held budget and clearing its meeting date."""
     if document.budget_id is not None:
         budget.release_held_version(session, actor=actor, budget_id=document.budget_id)
     document.budget_id = document.meeting_on = None
@@ -167,6 +168,7 @@ def place_on_agenda(session: Session, *, actor: Actor, document_id: int, meeting
 
 
 def set_meeting_date(document: YearDocument, day: date) -> None:
+    """Set the day of the deciding meeting, and clear any recorded §."""
     document.meeting_on = date(day.year, day.month, day.day)
     clear_paragraph(document)
 
@@ -234,7 +236,7 @@ def refer_back(
 def adopt_document(
     session: Session, actor: Actor | None, document: YearDocument, decision: DecisionRecorded
 ) -> None:
-    """Record the adoption; request signatures for an årsredovisning, or else finalize."""
+    """Adopt a document and any held budget; then request signatures, or finalize."""
     day = decision.meeting_on
     decision_text = domain.format_decision_reference(decision.paragraph_label, day)
     document.adopted_on = date(day.year, day.month, day.day)

@@ -23,6 +23,7 @@ from app.reporting.indicators import queries as indicator_queries
 def build_initiative_pages(
     session: Session, document: YearDocument, computed: Statements, last_day: date
 ) -> list[initiatives.InitiativePage]:
+    """Build a page per public initiative, with its amounts unless its papers are secret."""
     initiative_facts = contents.list_initiatives(session, last_day)
     ledger, amounts = Ledger.on(read_entries(session, [document.year]), last_day), {}
     for facts in initiative_facts:

@@ -92,6 +92,7 @@ def _get_report(document: YearDocument, file_id: int) -> AuditReport:
 
 
 def _update_latest_audit(document: YearDocument) -> None:
+    """Set the document's audit file and date from its newest reports."""
     document.audit_id = max(report.file.id for report in document.audits)
     document.audited_on = max(report.dated_on for report in document.audits)
 

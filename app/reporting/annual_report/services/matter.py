@@ -40,6 +40,7 @@ class DocumentMatter(Matter):
 
     @property
     def version(self) -> str:
+        """The SHA-256 of the frozen file, or ""."""
         return self.document.frozen.sha256 if self.document.frozen else ""
 
     def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:  # noqa: ARG002
@@ -61,6 +62,7 @@ class DocumentMatter(Matter):
 
     @property
     def remedy(self) -> str:
+        """Swedish advice on what to do if the adopted document is wrong."""
         if self.document.discharges:
             return (
                 "Årsredovisningen kan inte ersättas när en medlem har prövat ansvarsfriheten. Är "
@@ -76,6 +78,7 @@ class DocumentMatter(Matter):
         self.session.refresh(self.document, with_for_update={"of": YearDocument})
 
     def call_up(self, actor: Actor, meeting_id: int) -> None:
+        """Put the proposed document on a meeting's agenda."""
         adopting.place_on_agenda(
             self.session, actor=actor, document_id=self.document.id, meeting_id=meeting_id
         )
@@ -92,6 +95,7 @@ class DocumentMatter(Matter):
     def on_adopted(
         self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
     ) -> None:
+        """Apply an attested ruling: adopt the document, or reopen it if rejected."""
         if ruling.verdict is Verdict.REJECT:
             self.await_ruling(None)
             adopting.refer_back(self.session, actor, self.document, signed)
@@ -102,6 +106,7 @@ class DocumentMatter(Matter):
     def on_returned(
         self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
     ) -> None:
+        """Reopen the document if it was referred back; else audit the postponement."""
         self.await_ruling(None)
         if ruling.verdict is Verdict.REFER_BACK:
             adopting.refer_back(self.session, actor, self.document, signed)
@@ -114,6 +119,7 @@ class DocumentMatter(Matter):
         return [self.build_ruling(Verdict.ADOPT, {})] if self.document.meeting_on else []
 
     def await_ruling(self, signed: DecisionRecorded | None) -> None:
+        """Store the attested § (None clears it), and clear the meeting date."""
         document = self.document
         document.meeting_on = None
         adopting.clear_paragraph(document)

@@ -59,6 +59,7 @@ def _lock_final_document(session: Session, document_id: int) -> YearDocument:
 def _approve_secret_names(
     session: Session, actor: Actor, document: YearDocument, outlet: secrecy.Outlet, reason: str
 ) -> None:
+    """Approve the document's secret names for an outlet; raise if no reason is given."""
     findings = secrecy.list_findings(session, document, outlet)
     if findings and not reason.strip():
         raise DomainError("year_document.names_secret", field="release_reason")
@@ -74,7 +75,7 @@ def send_document(
     message: str = "",
     release_reason: str = "",
 ) -> int:
-    """E-mail the document and any revisionsberättelser; return the number of e-mails.
+    """E-mail the document and audit reports, register the sending; return the count.
 
     Nobody gets the same files at the same address twice in a day.
 
@@ -142,6 +143,7 @@ def _queue_email(
     files: list[FileVersion],
     message: str,
 ) -> YearSending:
+    """Queue the e-mail with its files, and return a ``YearSending`` row to be added."""
     email = notifications.render_cover_note(
         session,
         document,
@@ -208,6 +210,7 @@ class DischargeAnswer:
 def _lock_document_and_get_member_name(
     session: Session, document_id: int, member_id: int
 ) -> tuple[YearDocument, str]:
+    """Lock a document, require it to be audited, and return it with a member's name."""
     document = queries.get_document(session, document_id, locked=True)
     if document.audit_id is None:
         raise DomainError("year_document.not_audited")
@@ -292,7 +295,9 @@ def _close_if_all_answered(session: Session, document: YearDocument) -> None:
 
 
 def remove_discharge(session: Session, *, actor: Actor, document_id: int, member_id: int) -> None:
-    """Remove a decision that was recorded by mistake; its extract stays in the register.
+    """Remove a member's recorded decision, reopening the year if it was closed.
+
+    Its extract stays in the register.
 
     Raises:
         DomainError: ``year_document.not_audited``.

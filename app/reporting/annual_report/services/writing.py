@@ -292,7 +292,7 @@ def explain_check(session: Session, *, actor: Actor, document_id: int, key: str,
 def begin_correction(
     session: Session, *, actor: Actor, document_id: int, reason: str
 ) -> YearDocument:
-    """Mark an adopted document as replaced, and create a corrected draft from its text.
+    """Replace and unpublish an adopted document, start a new draft, notify recipients.
 
     Raises:
         DomainError: ``year_document.not_adopted``, ``.answered``; on ``reason``.

@@ -21,7 +21,7 @@ class GoalDocument(StrEnum):
 
 DOCUMENT_LABELS = {GoalDocument.SCORECARD: "Styrkort", GoalDocument.ACCOUNTS: "Socialt bokslut"}
 
-# What a first year can begin with.
+# The default goal areas that a first year can start from.
 DEFAULT_AREAS = {
     "styrkort": ("Individen i centrum", "Arbetsprocesser", "Utveckling", "Ekonomi"),
     "bokslut": (

@@ -154,6 +154,7 @@ def _change_cell(current: Mean | None, previous: Mean | None) -> Cell:
 
 
 def _group_regions_by_label(figures: Figures, places: Collection[str]) -> dict[str, list[str]]:
+    """Map row labels to regions: members, their sum, comparison regions, the nation."""
     regions = list_regions(figures)
     member_regions = filter_member_regions(regions, places)
     groups = {region: [region] for region in member_regions}

@@ -70,6 +70,7 @@ MACHINE: StateMachine[ExampleState, Event, bool] = StateMachine(
 
 
 def _is_awaiting_chair(_actor: Actor | None, obj: object | None) -> bool:
+    """Permission predicate: the example awaits a chair's review, or none is given."""
     return obj is None or (isinstance(obj, Access) and obj.asks_chair and obj.state is _S.ASKED)
 
 

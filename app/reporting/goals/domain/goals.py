@@ -70,9 +70,10 @@ SURVEY_PREFIX = "asked:"  # before the key of a survey's question
 
 @dataclass(frozen=True, slots=True)
 class Reading:
-    """A result: ``words`` may be shown to anybody, the numbers only unless ``hidden``.
+    """A goal's measured result; ``words`` is public, the numbers are not if ``hidden``.
 
-    Without a value it cannot be judged; ``early`` while the figures cover a part of the year.
+    Without a value it cannot be judged. ``early`` is set while the figures cover a part of the
+    year.
     """
 
     words: str
@@ -80,7 +81,8 @@ class Reading:
     whole: int | None = None
     hidden: bool = False
     early: bool = False
-    of: str = ""  # the question in the words of the year, which may be others than the goal's
+    # This year's wording of the survey question, which may differ from the goal's.
+    of: str = ""
 
 
 NO_READING = Reading("Uppgift saknas")

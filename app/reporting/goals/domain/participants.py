@@ -36,7 +36,7 @@ _END_REASONS_BY_MEASURE = {
     "only_studies": {Common.STUDIES},
     "lasting": domain.WORK_OR_STUDIES | {Common.OTHER_LASTING},
 }
-# Also what is not printed, since it can be worked out.
+# Each total with its splits, including unprinted ones, since they can be worked out.
 _SUMS = {
     "participants": (("new", "earlier"), ("ended", "ongoing")),
     "ended": (("to_work", "elsewhere"), ("lasting", "not_lasting")),
@@ -145,6 +145,7 @@ def _count_rows_for_gender(
     year: int,
     gender: Gender | None,
 ) -> dict[str, int]:
+    """Count a year's participants, new, ended and end reasons; None is all genders."""
     year_counts = [count for count in counts if count.ends_on.year == year]
     earlier = domain.count_ongoing([count for count in counts if count.ends_on.year < year], gender)
     earlier += domain.sum_figures(year_counts, Measure.CARRIED, gender=gender)
@@ -220,7 +221,7 @@ def aggregate_participants(
         if choice.name not in shown_reasons
         and domain.sum_figures(year_counts, Measure.ENDED, breakdowns={choice.key})
     ]
-    # That none of two women went to work tells how it went for both.
+    # In a small group, even a zero reveals the outcome for each person.
     small_columns = [
         column for column in columns if is_small(cells["ended", column], min_group_size)
     ]

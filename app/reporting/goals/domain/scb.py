@@ -208,7 +208,7 @@ def _read_body(rows: _Rows, places: Collection[str]) -> tuple[list[_Cell], list[
     label_columns = {*layout.names, layout.region}
     code_columns = {
         column - 1 for column in label_columns if column
-    }  # SCB's code of a region or a gender stands before it
+    }  # SCB puts the code of a region or gender in the column before it.
     used_columns = {*label_columns, *code_columns, *layout.heads}
     for row_number, row in enumerate(rows[start:], start + 1):
         row_labels = [_parse_labels(row[column]) for column in layout.names]
@@ -248,6 +248,7 @@ def _has_month_and_region(labels: _Labels) -> bool:
 
 
 def _parse_count(row: int, cell: str) -> int | None:
+    """Parse a cell to a rounded count; None if marked missing, DomainError if invalid."""
     if _MISSING.fullmatch(cell):
         return None
     match = _INTEGER.fullmatch(cell)
@@ -274,6 +275,7 @@ def _list_ages(rows: _Rows, cells: Sequence[_Cell]) -> list[str]:
 
 
 def _group_by_month(cells: Sequence[_Cell], ages: str) -> _Months:
+    """Group one age span's counts by region, gender and month; reject conflicts."""
     months: _Months = {}
     seen_variables: set[str] = set()
     for row_number, labels, cell in cells:
@@ -297,6 +299,7 @@ def _group_by_month(cells: Sequence[_Cell], ages: str) -> _Months:
 
 
 def _total_equivalents(contents: dict[str, int | None]) -> int | None:
+    """Return the stated sum, or else the sum of all six benefits; None if incomplete."""
     benefits = [value for name in _BENEFITS if (value := contents.get(name)) is not None]
     return contents.get(_SUM, sum(benefits) if len(benefits) == len(_BENEFITS) else None)
 
@@ -320,6 +323,7 @@ def _describe_keys(keys: Sequence[Key]) -> str:
 
 
 def _describe_gaps(months: _Months, figures: Figures, unreported: Sequence[Key]) -> Iterator[str]:
+    """Yield remarks on missing months and on unreported or absent ekonomiskt bistånd."""
     explained = {*figures, *unreported}
     if gaps := [key for key in months if key not in explained]:
         yield f"Filen saknar uppgift för {_describe_keys(gaps)}."

@@ -105,6 +105,7 @@ def _list_prose_fields(plan: GoalYear) -> list[ProseField]:
 
 
 def _list_finalize_warnings(sources: queries.Sources) -> Iterator[str]:
+    """Yield warnings: unfinished year, missing reports, unjudged measures, examples."""
     if sources.runs:
         yield f"År {sources.year} är inte slut."
     if sources.awaited:

@@ -44,7 +44,10 @@ def _move_to_position(rows: list[R], row: R, place: int | None) -> None:
 
 
 def start_goal_year(session: Session, *, actor: Actor, year: int, start: str) -> GoalYear:
-    """Start a year with default areas, or with an earlier year's goals without results."""
+    """Start an empty year with default areas, or an earlier year's goals and measures.
+
+    Existing area names are replaced, and results are not copied.
+    """
     plan = queries.find_goal_year(session, year) or GoalYear(year=year)
     if not plan.is_empty:
         raise DomainError("social.begun", year=year)

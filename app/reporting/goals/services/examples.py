@@ -28,7 +28,7 @@ def _transition_example(
 
 
 def _require_not_in_final_year(session: Session, example: GoodExample) -> None:
-    """Reject changes to an approved example that a final socialt bokslut shows."""
+    """For an approved example, lock its goal year and raise if the year is final."""
     plan = queries.find_goal_year(session, example.year)
     if plan and example.state is ExampleState.PASSED:
         services.lock_open_year(session, plan)
@@ -66,7 +66,7 @@ def save_example(
 def request_review(
     session: Session, *, actor: Actor, example: GoodExample, chair: bool = False
 ) -> None:
-    """Ask a colleague to review an example, or the chair if requested or nobody else can."""
+    """E-mail colleagues to review an example, or the chairs if asked or nobody else can."""
     chair = chair or not queries.list_eligible_readers(session, example, chair=False)
     if not (readers := queries.list_eligible_readers(session, example, chair=chair)):
         raise DomainError("example.nobody")
@@ -87,7 +87,10 @@ def record_review(
     recognisable: bool,
     remark: str = "",
 ) -> None:
-    """Record the answer to "Kan någon kännas igen?" for the exact text read (rule ANON)."""
+    """Approve an example, or return it and e-mail its writers (rule ANON).
+
+    It records the answer to "Kan någon kännas igen?" for the exact text that was read.
+    """
     if version != example.version_id:
         raise DomainError("example.changed")
     domain.require_valid_texts(remark=remark)

@@ -82,9 +82,11 @@ class Offer:
     title: str
     note: str  # what it holds, for the one who chooses and for the public
     chapters: Callable[[], Sequence[Chapter]] = tuple  # without small groups (rule SMALL)
-    links: tuple[PanelLink, ...] = ()  # to public addresses, which ask ``is_public``
-    preview: Callable[[], Sequence[Chapter]] | None = None  # where choosing it adds to the chapters
-    has_chapters: Callable[[], bool] | None = None  # where that is quicker to say than to make them
+    links: tuple[PanelLink, ...] = ()  # To public URLs, which check ``is_public``.
+    # Set if publishing the offer adds to its chapters.
+    preview: Callable[[], Sequence[Chapter]] | None = None
+    # A cheaper test than building the chapters.
+    has_chapters: Callable[[], bool] | None = None
 
     @property
     def is_empty(self) -> bool:

@@ -39,8 +39,9 @@ _MAX_HEADING_LENGTH = 80  # characters of a heading
 
 @dataclass(frozen=True, slots=True)
 class Column:
-    """One column; ``role`` is what names a row, a kind of figure, or an answer's own word."""
+    """A pasted column; ``role`` is a kind of label, a kind of figure, or an answer word."""
 
+    # The column's index.
     at: int
     heading: str
     role: str
@@ -97,7 +98,7 @@ def _parse_heading(index: int, heading: str, previous: Column) -> Column | None:
     if "?" in text or not (role or source or gender is not Gender.ALL):
         return None
     year = next(iter(re.findall(rf"{YEAR.pattern}|föregående|förra|fjol", text)), "")
-    if gender is not Gender.ALL:  # "Varav kvinnor" is of what stands before it
+    if gender is not Gender.ALL:  # "Varav kvinnor" refers to the previous column.
         source, year = source or previous.whose, year or previous.year
     return Column(index, heading, role or "part", gender, source, year)
 
@@ -107,7 +108,7 @@ def select_relevant_columns(columns: Sequence[Column], source: Source, year: int
     total_sources = {
         column.whose for column in columns if column.has_figures and column.gender is Gender.ALL
     }
-    # Beside a column that is called riket's, those that are called nothing are the association's.
+    # Next to a column labelled riket, unlabelled columns are the association's own.
     accepts_unnamed = (
         source is Source.OWN
         or Source.NATIONAL not in total_sources

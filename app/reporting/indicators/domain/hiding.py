@@ -13,14 +13,14 @@ from app.reporting.indicators.domain import MIN_ANSWERS, Share
 
 
 class Origin(NamedTuple):
-    """An initiative, or without a name none in particular."""
+    """The initiative that answers come from; an empty name means no particular one."""
 
     name: str = ""
 
 
 Margin = Gender | Origin  # Gender.ALL stands for everybody
 Grid = Mapping[tuple[Origin, Gender], int]
-_TOGETHER = "hidden"  # hidden margins can be worked out as one, from the whole
+_TOGETHER = "hidden"  # The hidden margins' combined result can be derived from the total.
 
 
 def find_hidden_margins(
@@ -37,6 +37,7 @@ def find_hidden_margins(
 
 
 def sum_margins(cells: Mapping[tuple[Origin, Gender], Share]) -> dict[Margin, Share]:
+    """Sum the cells in total, per gender and per initiative."""
     sums: dict[Margin, Share] = {}
     for (origin, gender), share in cells.items():
         for margin in (Gender.ALL, gender, origin):
@@ -96,6 +97,7 @@ def hide_unanimous(
 def _hide_small_margins(
     grid: Grid, min_group_size: int, already_hidden: Collection[Margin]
 ) -> set[Margin]:
+    """Return the small margins, and those that would reveal one by subtraction."""
     sizes: dict[Margin, int] = {Gender.ALL: sum(grid.values())}
     for (origin, gender), answers in grid.items():
         sizes[origin] = sizes.get(origin, 0) + answers

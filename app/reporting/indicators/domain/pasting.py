@@ -149,7 +149,8 @@ class _About:
             return cls(_find_group_key(text), text)
         number = re.match(r"(?:indikator\s*)?(\d{1,2})(?!\d)", text)
         indicator = int(number[1]) if number and (numbered or text.startswith("ind")) else None
-        if "?" in name:  # it may speak of "personalen": its group stands after it, if anywhere
+        # The question may mention "personalen", so look for the group only after it.
+        if "?" in name:
             return cls(_find_group_key(name.rpartition("?")[2]), name.partition("?")[0], indicator)
         if len(text.split()) > _MAX_NAME_WORDS:
             return cls("", "" if indicator else name, indicator)
@@ -212,16 +213,18 @@ class _Reader:
     parsed: ParsedPaste = field(default_factory=ParsedPaste)
     columns: Sequence[Column] = ()
     about: _About = field(default_factory=_About)
-    whose_at: int | None = None  # the column that says whose each row is
-    whose: str = ""  # what it said last
+    whose_at: int | None = None  # The column that names each row's source, such as riket.
+    whose: str = ""  # The latest value in that column.
     guessed: bool = False  # the indicator is a bare number under "Fråga"
     above: Sequence[str] = ()  # the row before, when it is headings
     title: str = ""  # the row before, when it is a question by itself
-    answers: str = ""  # how many the table's title says that they are
+    answers: str = ""  # The number of answers stated in the table's title.
     of_questions: bool = False  # the table's headings show that it is not about responses
-    written: dict[str, tuple[str, RowFigures]] = field(default_factory=dict)  # with where it stood
+    # By key: the row's location and its figures.
+    written: dict[str, tuple[str, RowFigures]] = field(default_factory=dict)
     headings: Sequence[str] = ()
-    spare: dict[tuple[int, str], list[str]] = field(default_factory=dict)  # by place and heading
+    # Unused cells, by column index and heading.
+    spare: dict[tuple[int, str], list[str]] = field(default_factory=dict)
 
     def read_line(self, row_number: int, row: Sequence[str]) -> None:
         """Parse one row as headings, a title or figures."""
@@ -269,6 +272,7 @@ class _Reader:
         self.answers = answers[1] if answers else ""
 
     def finish(self) -> ParsedPaste:
+        """Convert the collected rows to entries, noting rejected rows and unused columns."""
         for key, (location, row_figures) in self.written.items():
             with self._rejecting_on_error(location):
                 entry = row_figures.entry(self.source)
@@ -297,6 +301,7 @@ class _Reader:
         self.parsed.remarks += [] if remark in self.parsed.remarks else [remark]
 
     def _read_row(self, row_number: int, row: Sequence[str]) -> None:
+        """Identify a row's group and question, and accept it unless it is another source's."""
         columns_by_index = {known_column.at: known_column for known_column in self.columns}
         if (at := self.whose_at) is not None and at < len(row) and row[at]:
             self.whose = row[at]
@@ -373,6 +378,7 @@ class _Reader:
         *,
         is_identified: bool,
     ) -> None:
+        """Validate a row and store its figures, merging gender rows; raises ParseError."""
         for role, name in labels:
             if not re.match(_TOTAL, name):
                 self._check_name(role, name)
@@ -439,6 +445,7 @@ class _Reader:
         return False
 
     def _collect_figures(self, key: str, figure_cells: _Cells) -> RowFigures:
+        """Pick a row's part and whole cells by gender, for a question or a response rate."""
         parts, wholes, asked_cells, rate = (
             {column.gender: cell for column, cell in figure_cells.items() if column.role == role}
             for role in ("part", "whole", "asked", "rate")

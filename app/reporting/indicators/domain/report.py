@@ -37,7 +37,7 @@ _PER_CENT = re.compile(r"(?<![\d,.])(\d{1,3})\s*(?:%|procent\b)")
 
 
 def chapter_key(ask: Question) -> str:
-    """Return the chapter that a question stands in."""
+    """Return the key of a question's chapter: its indicator number, or ``OWN``."""
     return str(ask.indicator or OWN)
 
 
@@ -224,7 +224,7 @@ class Report:
         return Chapter("Så läses resultaten", (_METHOD_TEXT, hidden_note, _SOURCE_TEXT))
 
     def comment_chapters(self) -> list[Chapter]:
-        """Return the comments by themselves, for where the tables stand without them."""
+        """Return the office's comments as chapters of their own, without the tables."""
         keys = [key for key in (SUMMARY, *self.titles) if key in self.comments]
         return [Chapter(chapter_heading(key), (self.comments[key],)) for key in keys]
 

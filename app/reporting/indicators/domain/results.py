@@ -62,9 +62,10 @@ def compute_trend(current: Share, other: Share | int) -> Trend:
 class Turnout:
     """How many of a group answered; None among the parts is hidden.
 
-    That so many answered tells no answer, so the group's own number is always shown.
+    The number of respondents reveals no answer, so the group's total is always shown.
     """
 
+    # The group's label.
     word: str
     answers: int
     invited: Mapping[Margin, int]  # in all and by initiative, where it is known
@@ -185,6 +186,7 @@ class _AllCounts:
     words: dict[str, str] = field(default_factory=lambda: dict(GROUP_LABELS))
 
     def add_survey(self, survey: Counted, secret_ids: Collection[int]) -> None:
+        """Add a survey's answers and turnout; secret initiatives count as unnamed."""
         groups = {survey_group.key: survey_group for survey_group in survey.groups}
         self.words |= {key: survey_group.name for key, survey_group in groups.items()}
         for link in survey.links:
@@ -375,6 +377,7 @@ def _compute_key_figure(
 def _compute_turnout(
     group: str, counts: _AllCounts, national: int | None, min_group_size: int
 ) -> Turnout:
+    """Count a group's respondents and people asked, hiding small parts."""
     sheets, links = counts.sheets[group], counts.invited[group]
     hidden_margins = find_hidden_margins(sheets, min_group_size) if sheets.total() else set()
     visible = _mask_margins(

@@ -25,7 +25,7 @@ _PART_OF_WHOLE = re.compile(
 )
 _NUMBER = re.compile(r"(?P<number>-?\d{0,6}[.,]\d{1,20}|-?\d{1,6})\s*(?P<sign>%|procent)?")
 _FRACTION = re.compile(r"0?[.,]\d+")
-_NEAR = (-1, 1, -2, 2, -3, 3)  # answers more or fewer
+_NEAR = (-1, 1, -2, 2, -3, 3)  # Offsets to try on the number of answers.
 _GENDER_POSSESSIVES = {Gender.WOMEN: "Kvinnornas", Gender.MEN: "Männens"}
 
 
@@ -96,6 +96,7 @@ class RowFigures:
         return self._parse_per_cent(text), None
 
     def _parse_own_cell(self, gender: Gender, text: str) -> tuple[int | None, int | None]:
+        """Parse a cell to (part, whole); a gender's percentage without a whole is dropped."""
         if match := _PART_OF_WHOLE.fullmatch(text):
             return parsing.parse_integer(match[1]), parsing.parse_integer(match[2])
         whole_text = normalize_cell(self.wholes.get(gender, ""))
@@ -156,6 +157,7 @@ class RowFigures:
     def _check_gender_sum(
         self, entry: FigureEntry, pairs: Mapping[Gender, tuple[int | None, object]]
     ) -> str:
+        """Return an error if a response row's genders do not add up to its total, or ""."""
         if Gender.NOT_STATED not in pairs or not self.key.startswith(RESPONSES_PREFIX):
             return ""
         gender_total = sum(

@@ -107,7 +107,7 @@ def year(year: int) -> ViewResponse:
     """Show a year beside the one before and riket."""
     session, context = db.session(), _build_page_context(year)
     row = queries.find_indicator_year(session, year)
-    # The office gets to any year: there is always the one before, to fill in.
+    # The office always gets a tab for the year before, so that it can fill in any year.
     years = {
         year,
         *queries.list_years(session),
@@ -123,6 +123,7 @@ def year(year: int) -> ViewResponse:
 
 
 def _handle_chapter_page(year: int, key: str, form: CommentForm) -> ViewResponse:
+    """Save a submitted comment, or render the chapter; 404 if there is no such chapter."""
     context = _build_page_context(year, key)
     report: Report = context["report"]
     keys = [SUMMARY, *report.titles]

@@ -10,9 +10,7 @@ from app.funding.figures.domain.display import is_small
 from app.reporting.surveys.domain import AskedQuestion, Group, SurveyState
 
 SHEETS = "sheets"  # in the place of a question's key: how many forms there are, as one number
-MAX_REMEMBERED_TICKETS = (
-    300  # forms of one link: some seconds' worth at the fastest, and mostly all
-)
+MAX_REMEMBERED_TICKETS = 300  # Per link: a few seconds' worth at peak, and usually all its forms.
 _MARK_LENGTH = 12  # hexadecimal digits
 _MAX_WITHOUT_NUMBER = 500  # answers by a link for which the office has given no number
 _SPARE_ANSWERS = 10
@@ -125,6 +123,7 @@ class Answered:
 
     @property
     def paper_only(self) -> "Answered":
+        """A copy with only the counts from paper bundles."""
         return replace(self, counts=self.paper_counts)
 
     @property

@@ -30,7 +30,7 @@ Cells = list[str]
 
 
 class PastedCounts(NamedTuple):
-    """``counts`` go by the questions' keys, and have the number of forms if it is told."""
+    """Parsed counts by question key, with the number of forms if it is stated."""
 
     counts: dict[str, list[int]]
     unread: list[str]
@@ -119,6 +119,7 @@ def _get_cell(cells: Cells, column: int) -> str:
 
 
 def _is_title(line: _Line) -> bool:
+    """Return whether a labelled row has nothing after its label."""
     return set(line.cells[line.first :]) <= _EMPTY_CELLS
 
 
@@ -163,6 +164,7 @@ def _normalize(text: str) -> str:
 
 
 def _is_label(cell: str) -> bool:
+    """Return whether a cell is text or a number with a full stop, and not a count."""
     return bool(_LETTER.search(cell) and not re.fullmatch(r"\d+ ?st", cell)) or cell.endswith(".")
 
 
@@ -193,6 +195,7 @@ def _is_other_heading(cells: Cells) -> bool:
 
 
 def _match_question(label: str, questions: Sequence[AskedQuestion]) -> AskedQuestion:
+    """Return the question that a label names by text or number; raises DomainError."""
     numbered = _NUMBERED.fullmatch(_normalize(label))
     candidate_texts = {_normalize(label), numbered[2] if numbered else ""}
     for question in questions:

@@ -65,7 +65,7 @@ def _load_cached_questionnaire(code: str) -> tuple[str, Questionnaire]:
 
 
 def _sign_ticket(code: str, number: str) -> str:
-    """Return a form's random number with a signature, which holds for this link alone."""
+    """Append a signature to a form's random number, valid for this link only."""
     key, text = settings().secret_key.encode(), f"survey ticket:{code}:{number}".encode()
     return number + hmac.digest(key, text, "sha256").hex()[:_TICKET_HALF]
 

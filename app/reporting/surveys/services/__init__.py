@@ -211,7 +211,7 @@ def compute_readiness(survey: Survey) -> domain.Readiness:
 def transition_survey(
     session: Session, *, actor: Actor, survey: Survey, event: SurveyEvent
 ) -> None:
-    """Open, close, publish or unpublish a survey (rule ANON)."""
+    """Change a survey's state, zero its counts on opening, clear ticket marks (ANON)."""
     queries.lock_survey_row(session, survey)
     message = f"{_EVENT_VERBS[event]} enkäten {survey.title}"
     audit_log.Transitioner(domain.SURVEY_MACHINE)(

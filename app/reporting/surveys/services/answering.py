@@ -67,7 +67,10 @@ def record_answers(
 def _lock_and_add_counts(
     session: Session, code: str, counts: Counts, ticket: str, *, is_on_web: bool = False
 ) -> dict[str, Any] | None:
-    """Lock a link and return the update parameters adding the counts; None for a used ticket."""
+    """Lock a link and return update parameters with the counts added, without saving.
+
+    Returns None for a used ticket, and raises DomainError for a web answer to a full link.
+    """
     link_param = {"link": code}
     stored_counts, stored_marks, asked_by_office = db.or_404(
         session.connection().execute(_SELECT_COUNTS_FOR_UPDATE, link_param).first()
@@ -180,7 +183,10 @@ def add_bundle(
 
 
 def _lock_bundle_link(session: Session, bundle: SurveyBundle) -> SurveyInvitation:
-    """Lock the survey and return the bundle's link; raises NotFound if it was removed."""
+    """Lock the survey, snapshot its closing counts and return the bundle's link.
+
+    Raises NotFound if the bundle was removed.
+    """
     link = bundle.invitation
     lock_editable_survey(session, link.survey)
     if bundle not in link.bundles:

@@ -147,7 +147,7 @@ def save_question(
 
 
 def remove_question(session: Session, *, actor: Actor, survey: Survey, key: str) -> None:
-    """Remove a question; raises ``survey.not_draft``."""
+    """Remove a draft's question, and its group's links if it was the group's last."""
     lock_editable_survey(session, survey, draft=True)
     row = db.or_404(
         next((candidate for candidate in survey.question_rows if candidate.key == key), None)
@@ -197,7 +197,7 @@ def save_translations(
     if not changed:
         return
     require_no_personal_numbers(**{name: new for name, _, new, _ in changed})
-    # Of two who share the work, each leaves the other's rows empty.
+    # Two people who share the work each leave the other's rows empty.
     conflict_rows = [
         (name, text, entered or stored_text, stored_text)
         for name, text, entered, stored_text in changed

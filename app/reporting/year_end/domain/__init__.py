@@ -68,7 +68,7 @@ class DocumentStatus:
     adopted_on: date | None = None
     signed_on: date | None = None
     audited_on: date | None = None
-    denied: bool = False  # ansvarsfrihet, by some member
+    denied: bool = False  # Some member has denied ansvarsfrihet.
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,8 +84,8 @@ class Facts:
     budget_adopted_on: date | None = None
     consulting: bool = False  # the proposal has been sent to the members
     booked_to: date | None = None
-    began_on: date = date.min  # in Klubba
-    disagrees: bool = False  # a check stops the tables
+    began_on: date = date.min  # The day the association started using Klubba.
+    disagrees: bool = False  # The statements have a blocking failed check.
 
     @property
     def is_over(self) -> bool:
@@ -110,7 +110,7 @@ class Step:
     state: str  # done, current, coming or skipped
     day: date | None = None
     note: str = ""
-    opens_on: date = date.min  # from when it is time
+    opens_on: date = date.min  # The day from which the step is due to be worked on.
 
     @property
     def label(self) -> str:
@@ -137,6 +137,7 @@ def _step_from_duty(stage: Stage, duty: Duty, *, begun: bool, passed: bool) -> S
 
 
 def _build_planning_steps(facts: Facts) -> Iterator[Step]:
+    """Yield the plan, samråd and budget steps."""
     budget_duty, adopted_on = facts.duties[DutyKind.BUDGET], facts.budget_adopted_on
     has_plan_document = PaperKind.PLAN in facts.documents
     begun = facts.has_budget or has_plan_document
@@ -185,6 +186,7 @@ def _build_interim_step(facts: Facts) -> Step:
 
 
 def _build_reporting_steps(facts: Facts) -> Iterator[Step]:
+    """Yield the bokslut, årsredovisning, audit and ansvarsfrihet steps."""
     report_duty, document = (
         facts.duties[DutyKind.ANNUAL_REPORT],
         facts.documents.get(PaperKind.ANNUAL),
@@ -243,7 +245,7 @@ def find_most_urgent_year(years: Sequence[Facts], today: date) -> int:
 
 
 def can_be_waived(facts: Facts, stage: Stage) -> bool:
-    """Say whether "gäller inte oss" can be said of a step: nothing of it may be begun."""
+    """Return whether a step has a duty that is neither begun nor done."""
     begun = {
         DutyKind.BUDGET: facts.has_budget or PaperKind.PLAN in facts.documents,
         DutyKind.CONSULTATION: facts.consulting,
@@ -261,7 +263,7 @@ WAIVABLE_LABELS = {
 
 
 def list_waived_stages(facts: Facts) -> list[Stage]:
-    """Return the steps of which the office has said "gäller inte oss"."""
+    """Return the steps that the office has marked "gäller inte oss"."""
     return [
         stage
         for stage in WAIVABLE_LABELS
@@ -280,7 +282,7 @@ class MissingItem:
 
 
 def list_missing_items(facts: Facts, stage: Stage) -> Iterator[MissingItem]:
-    """Yield what a step lacks before its document takes over, the first thing to do first."""
+    """Yield what a step lacks, apart from its document's progress; first action first."""
     year = facts.year
     if stage is Stage.PLAN and not facts.has_budget:
         text = f"Det finns inget förslag till budget för {year}."

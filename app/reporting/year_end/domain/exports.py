@@ -55,12 +55,13 @@ class Tool:
 
     title: str
     lead: str
+    # A caveat on what has not been checked against the real tool.
     unverified: str
     thousands: bool  # amounts in tkr, until the office says otherwise
     blocks: Mapping[str, Block]
 
 
-INITIATIVE = "initiative"  # the block that stands once for each initiative
+INITIATIVE = "initiative"  # The block that is repeated for each initiative.
 
 _FINSAM = Tool(
     "Uppföljning Finsam",
@@ -308,6 +309,7 @@ class OfficeInput:
     """The office's input for a value: its own override, and the value it has transferred."""
 
     override: str | None = None  # money in öre
+    # The displayed text of the value when it was ticked as transferred.
     carried: str | None = None
 
 
@@ -328,6 +330,7 @@ class Value:
         return f"{self.field.label} ({self.under})"
 
     def _to_figure(self, raw: int | str) -> int | str:
+        """Convert a stored value for the tool: öre to whole kronor or tkr, counts to int."""
         if self.field.kind is Kind.MONEY:
             return whole_kronor(
                 math.trunc(Fraction(int(raw), 1000)) if self.thousands else int(raw)
@@ -341,6 +344,7 @@ class Value:
 
     @property
     def _raw(self) -> int | str | None:
+        """The office's own value if there is one, otherwise Klubba's."""
         return (
             self.fact.value
             if self.fact and self.office_input.override is None

@@ -102,7 +102,7 @@ def list_years(session: Session, *extra_years: int) -> list[int]:
 
 
 def list_audit_entries(session: Session, year: int) -> Sequence[AuditEntry]:
-    """Return the log of the year's budget, books, documents and duties, the newest first."""
+    """Return the 100 latest log entries on a year's budget, books, documents and duties."""
     days = {"first": date(year, 1, 1), "last": date(year, 12, 31)}
     statement = _select_audit_entries(year=year, before=year - 1, after=year + 1, **days)
     return db.execute(session, statement).scalars().all()

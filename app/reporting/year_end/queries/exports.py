@@ -117,6 +117,7 @@ def _list_book_warnings(outcome: BookOutcome | None) -> Iterator[tuple[str, str]
 
 
 def _list_initiative_warnings(outlook: Outlook) -> Iterator[tuple[str, str]]:
+    """Yield (warning, endpoint) for an unadopted budget and for unallocated costs."""
     if outlook.plan is None or not outlook.plan.adopted:
         yield "Året har ingen fastställd budget.", "budget.year"
     if unallocated_ore := outlook.ledger.total(Measure.BOOKED, outlook.year, UNALLOCATED):
@@ -146,6 +147,7 @@ def _build_amount_facts(outlook: Outlook, outcome: BookOutcome | None, activity:
 def _build_initiative_values(
     session: Session, outlook: Outlook, outcome: BookOutcome | None
 ) -> Iterator[exports.InitiativeValues]:
+    """Yield the export values of each initiative that ran or has costs in the year."""
     year = outlook.year
     booked = outlook.ledger.list_activities(year, [Measure.BOOKED]) if outcome else []
     is_running = and_(
@@ -183,7 +185,7 @@ def _build_initiative_values(
 def _build_project_values(
     outlook: Outlook, outcome: BookOutcome | None
 ) -> Iterator[exports.InitiativeValues]:
-    """Yield what is booked on anything but an initiative with an agreement in Klubba."""
+    """Yield values for booked activities without an agreement, then unallocated costs."""
     for activity in outlook.ledger.list_activities(outlook.year, [Measure.BOOKED]):
         if activity.is_named and not activity.initiative_id:
             facts = {"name": Fact(activity.name, "Bokföringen.")} | _build_amount_facts(
@@ -229,6 +231,7 @@ def _build_description_facts(
 
 
 def _build_participant_facts(reported: reports.Situation, initiative: Initiative) -> Facts:
+    """Return an initiative's reported counts, volume included; empty without a report."""
     standing = next(
         (candidate for candidate in reported.standings if candidate.initiative is initiative), None
     )

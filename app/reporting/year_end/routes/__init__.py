@@ -132,6 +132,7 @@ def show(year: int) -> ViewResponse:
 def _list_step_missing_items(
     year_status: Year, facts: Facts, stage: Stage
 ) -> Iterator[MissingItem]:
+    """Yield what a step lacks: an unread §, a pending file, its document's next step."""
     if stage is Stage.BUDGET and year_status.budgets and year_status.budgets[0].heard:
         text = "Paragrafen om budgeten är justerad, men avviker från förslaget."
         yield MissingItem(text, f"/budget/{facts.year}", "Ange vad styrelsen beslutade")

@@ -52,6 +52,7 @@ def generate_missing_pdfs(year: int) -> int:
 
 
 def _run_pdf_exports(pending_papers: list[Paper]) -> int:
+    """Run queued PDF jobs until the papers have PDFs or none is left; count the jobs."""
     # Only the worker and this make PDFs; the libraries take memory that pages do without.
     from app.documents.sealing.services.export_job import run_next_export  # noqa: PLC0415
 
@@ -144,6 +145,7 @@ def _get_href(entry: Any) -> str:
 
 
 def _check_size_and_checksum(root: Path, path: Path, entry: Any) -> Iterator[str]:
+    """Yield a fault if the file is missing or its size or SHA-256 differs from METS."""
     name = path.relative_to(root) if path.is_relative_to(root) else path
     if ".." in path.parts or not path.is_file():
         yield f"{name} saknas i paketet."
@@ -212,6 +214,7 @@ def log_export(session: Session, *, actor: Actor | None, exported: ExportedPacka
 
 
 def _require_exportable(package: PackageFacts, *, incomplete: bool) -> None:
+    """Refuse an empty package, and one with missing PDFs unless ``incomplete``."""
     if not package.aggregations:
         raise DomainError("archive.nothing", year=str(package.year))
     if package.missing and not incomplete:

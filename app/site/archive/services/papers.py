@@ -44,7 +44,7 @@ class CompanionFile:
     """A file that is archived beside the archival PDF."""
 
     file: FileVersion
-    name: str  # "original", without the ending
+    name: str  # The file name without its extension, such as "original"
     words: str
 
 
@@ -302,6 +302,7 @@ def _build_imported_paper(file: FileVersion, day: date) -> Paper:
 
 
 def _build_meeting_bundle(session: Session, versions: list[MinutesVersion]) -> Bundle:
+    """Build a meeting's bundle: its minutes, corrections and proofs of posting."""
     meeting = versions[0].meeting
     papers = [_build_minutes_paper(session, version) for version in versions]
     papers += _list_correction_papers(session, meeting.id)
@@ -524,6 +525,7 @@ def _build_aggregation(
 
 
 def _list_paper_files(session: Session, paper: Paper, folder: str) -> Iterator[domain.FileFacts]:
+    """Yield a paper's archival PDF, if it exists, and then its companion files."""
     if pdf := find_archival_pdf(session, paper):
         seal = " med förbundets sigill" if (pdf.data or {}).get("sealed_by") else ""
         yield _build_file_facts(pdf, f"{folder}/{ARCHIVAL}", f"Arkivexemplar{seal} (PDF/A)")

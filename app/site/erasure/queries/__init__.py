@@ -1,4 +1,4 @@
-"""What an erasure would take, what it would leave, and the erasures that have been made."""
+"""Plan what an erasure removes and keeps, and list past erasures."""
 
 import hashlib
 from collections.abc import Sequence
@@ -33,7 +33,7 @@ class Plan:
 
     @property
     def sha256(self) -> str:
-        """What a passkey confirms."""
+        """The hash of the erasure's subject, which a passkey confirmation is bound to."""
         return hashlib.sha256(f"gallra {self.subject}".encode()).hexdigest()
 
 
@@ -74,6 +74,7 @@ def plan_file_erasure(session: Session, case: Case, file_version_id: int) -> Pla
 
 
 def plan_wording_erasure(case: Case) -> Plan:
+    """Plan to erase a case's earlier headings and counterparts from the audit log."""
     return Plan(case, f"tidigare lydelser av ärende {case.number}")
 
 
@@ -111,6 +112,6 @@ def list_identical_files(session: Session, plan: Plan) -> Sequence[FileVersion]:
 
 
 def list_erasures(session: Session, *, offset: int, limit: int) -> Sequence[Erasure]:
-    """List the erasures that somebody decided on, newest first."""
+    """List erasures, newest first, without the automatic ones of unsent uploads."""
     statement = select(Erasure).where(Erasure.ground != GroundKind.NEVER_SENT)
     return session.scalars(statement.order_by(Erasure.id.desc()).offset(offset).limit(limit)).all()

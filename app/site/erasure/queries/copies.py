@@ -30,6 +30,8 @@ from app.site.record_requests import queries as requests
 
 
 class Cell(NamedTuple):
+    """One column of one database row."""
+
     row: HasIdentity
     column: str
 
@@ -69,7 +71,7 @@ def find_copies(session: Session, file: FileVersion) -> Copies:
 def _collect_copies(
     session: Session, cells: Sequence[Cell], texts: Sequence[str], subjects: Collection[HasIdentity]
 ) -> Copies:
-    """Add the log entries and the e-mails about the subjects that quote any of the texts."""
+    """Gather the non-empty cells, and the subjects' log entries and e-mails with a text."""
     texts = [text for text in dict.fromkeys(texts) if text]
     return Copies(
         cells=[cell for cell in cells if getattr(*cell)],

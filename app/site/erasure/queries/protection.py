@@ -16,7 +16,7 @@ from app.meetings.legacy_minutes.models import EarlierMinutes
 from app.site.erasure.domain import Protection, is_within_bookkeeping_term
 from app.site.record_requests.queries import select_awaited_record_ids
 
-# The tables that do without a file's bytes. One that is listed nowhere here protects its files.
+# References from these tables allow erasure. Any unlisted table protects its files.
 _ALLOWING_TABLES = {
     "record_file",
     "annex",

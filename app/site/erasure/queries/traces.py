@@ -59,6 +59,7 @@ class Traces:
 
 
 def find_traces(session: Session, file: FileVersion) -> Traces:
+    """Find the rows, log entries, documents and packets that name or contain the file."""
     annexes = session.scalars(select(Annex).filter_by(file_version_id=file.id)).all()
     attachments = session.scalars(select(ApplicationFile).filter_by(file_version_id=file.id)).all()
     papers = session.scalars(select(PerCapsulamPaper).filter_by(file_version_id=file.id)).all()
@@ -118,6 +119,7 @@ def _find_meetings_with_removed_item(session: Session, file: FileVersion) -> set
 
 
 def _find_twin_titles(session: Session, file: FileVersion) -> frozenset[str]:
+    """Return the titles of other uploads with the same bytes."""
     is_twin = (FileVersion.sha256 == file.sha256) & (FileVersion.id != file.id)
     as_uploaded = select(Document.title).join(FileVersion).where(is_twin)
     as_annex = select(Annex.title).join(Annex.file_version).where(is_twin)
@@ -170,7 +172,7 @@ def _list_submissions(
     attachments: Sequence[ApplicationFile],
     identity: domain.FileIdentity,
 ) -> list[Submission]:
-    """List the submissions that had this attachment. An unsent one with the same bytes has none."""
+    """List the submissions that list the file; none unless it is in the register."""
     statement = select(Submission).where(
         Submission.application_id.in_([attachment.application_id for attachment in attachments]),
         select(RecordFile.id).filter_by(file_version_id=file.id).exists(),
@@ -206,7 +208,10 @@ def _list_documents_listing_file(
 def _list_packets(
     session: Session, file: FileVersion, meeting_ids: Collection[int], sent_to: Collection[int]
 ) -> Sequence[Packet]:
-    """List the packets that may hold the file. One of a summons holds only what was sent."""
+    """List the meetings' finished or running packets that may contain the file.
+
+    A summons's packet contains only what was sent.
+    """
     return session.scalars(
         select(Packet)
         .where(
@@ -249,7 +254,7 @@ def list_record_entries(session: Session, record: Record) -> list[AuditEntry]:
 
 
 def list_wording_entries(session: Session, case_id: int) -> list[AuditEntry]:
-    """List the log entries that quote a case's heading or counterpart, if either was changed."""
+    """List a case's opening and rewording log entries; empty if it was never reworded."""
     statement = select(AuditEntry).filter_by(subject_type="case_file", subject_id=case_id)
     entries = session.scalars(statement.order_by(AuditEntry.id)).all()
     changes = [entry for entry in entries if is_rewording(entry.action, entry.details)]
@@ -294,5 +299,6 @@ def list_approvals(session: Session, sha256: str) -> Sequence[FindingApproval]:
 
 
 def list_emails_with(session: Session, sha256: str) -> Sequence[OutboxMessage]:
+    """List the e-mails, sent or not, that have an attachment with this SHA-256."""
     has_attachment = cast(OutboxMessage.attachments, Text).contains(sha256)
     return session.scalars(select(OutboxMessage).where(has_attachment)).all()

@@ -21,7 +21,10 @@ _RESTORABLE_FOR = timedelta(days=30)  # after the meeting
 
 
 def list_unsent_files(session: Session, among: Collection[int] | None = None) -> list[FileVersion]:
-    """List the uploads that nothing refers to any more. What was sent is in the register."""
+    """List the draft uploads that were never sent and that nothing refers to.
+
+    Without ``among``, the annexes of removed agenda items that can still be restored are left out.
+    """
     is_abandoned = (Application.state == ApplicationState.WITHDRAWN) & Application.case_id.is_(None)
     attached = (
         select(ApplicationFile.file_version_id)
@@ -63,7 +66,10 @@ def _list_restorable_annexes(session: Session) -> list[int]:
 
 
 def _was_submitted(session: Session, file: FileVersion) -> bool:
-    """An application that was read from a file may have submissions without records."""
+    """Tell whether any submission of its application lists the file.
+
+    An imported application may have submissions without records.
+    """
     statement = (
         select(Submission.content)
         .join(ApplicationFile, ApplicationFile.application_id == Submission.application_id)

@@ -43,7 +43,7 @@ _record_audit = audit_log.Recorder("erasure")
 
 
 def erase_record(session: Session, *, actor: Actor, record_id: int, ground: Ground) -> Erasure:
-    """Erase a record's words, and its files that no other record holds. Number and date stay.
+    """Erase a record's text, its traces and its unshared files; keep number and date.
 
     Raises:
         DomainError: on ``reference`` or ``kind``; ``erasure.protected``, ``.already_erased``.
@@ -67,7 +67,7 @@ def erase_record(session: Session, *, actor: Actor, record_id: int, ground: Grou
 def erase_file(
     session: Session, *, actor: Actor, record_id: int, file_version_id: int, ground: Ground
 ) -> Erasure:
-    """Erase one file of a record, in every other place too. The record stays.
+    """Erase one file of the record's case, with all its traces. The record stays.
 
     Raises:
         DomainError: as :func:`erase_record`.
@@ -97,7 +97,7 @@ def _erase_earlier_wording(session: Session, actor: Actor, plan: Plan, ground: G
 
 
 def _execute_plan(session: Session, actor: Actor, plan: Plan, ground: Ground) -> Erasure:
-    """Check the plan, record the act and erase the plan's files."""
+    """Check the plan, record and audit the erasure, erase its files, request compaction."""
     domain.require_valid_ground(ground)
     if plan.protection is not None:
         raise DomainError("erasure.protected", reason=plan.protection.value)

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 
 
 def blank_copies(session: Session, act: Erasure, copies: Copies) -> None:
+    """Blank the cells, log entries and e-mail passages, and stop the unsent e-mails."""
     for row, column in copies.cells:
         if row.__tablename__ in SEALED_TABLES:
             erasure.overwrite(session, act, row, **{column: ERASED_TEXT})
@@ -32,6 +33,7 @@ def blank_copies(session: Session, act: Erasure, copies: Copies) -> None:
 
 
 def blank_approvals(session: Session, act: Erasure, approvals: Iterable[FindingApproval]) -> None:
+    """Blank each screening approval's location, reason and audit log entries."""
     for approval in approvals:
         erasure.overwrite(session, act, approval, found_in=ERASED_TEXT, reason=ERASED_TEXT)
         for entry in audit_log.list_entries(session, approval):

@@ -21,7 +21,7 @@ _STOPPED = (
 
 
 def replace_attachment(message: outbox.OutboxMessage, old_sha256: str, file: FileVersion) -> None:
-    """Point an attachment at the file's new bytes; drop it if erased and still unsent."""
+    """Point an attachment at new bytes; if erased and unsent, drop it and stop the mail."""
     is_dropped = file.is_erased and message.sent_at is None
     message.attachments = [
         outbox.to_attachment(file) if attachment["sha256"] == old_sha256 else attachment
@@ -39,7 +39,10 @@ def stop_email(message: outbox.OutboxMessage) -> None:
 
 
 def blank_email(session: Session, act: Erasure, message: outbox.OutboxMessage) -> None:
-    """Blank an e-mail's content; the row stays, as summonses and extracts refer to it."""
+    """Blank an e-mail and its log entries, release its attachments, cancel it if unsent.
+
+    The row stays, as summonses and extracts refer to it.
+    """
     for attachment in message.attachments:
         erasure.release_file(session, attachment["sha256"])
     message.recipient = message.heading = ERASED_TEXT

@@ -49,6 +49,7 @@ def erase_file_everywhere(session: Session, act: Erasure, file: FileVersion) -> 
 
 
 def _blank_file(session: Session, act: Erasure, file: FileVersion) -> None:
+    """Blank a file and drop everything derived from its bytes."""
     old_sha256 = file.sha256
     files.blank_file(session, act, file)
     _drop_derived_copies(session, act, file, old_sha256)
@@ -57,7 +58,11 @@ def _blank_file(session: Session, act: Erasure, file: FileVersion) -> None:
 def _redact_document(
     session: Session, act: Erasure, file: FileVersion, data: dict[str, object]
 ) -> None:
-    """Render a document again without a name. It may itself have been an annex to a meeting."""
+    """Render a document again from redacted data, and drop copies of its old bytes.
+
+    It may itself be an annex to a meeting, so summonses get its new checksum and packets are
+    dropped.
+    """
     old_sha256, traces = file.sha256, queries.find_traces(session, file)
     files.redact_document(session, act, file, data)
     for summons in traces.documents:
@@ -82,6 +87,7 @@ def _redact_submission(
 
 
 def _drop_packet(session: Session, act: Erasure, packet: Packet) -> None:
+    """Blank and delete a finished packet, or make an unfinished one start over."""
     if packet.file_version is None:
         # A worker may have read the file already. This ends its lease, so the packet is remade.
         packet.tries += 1
@@ -94,7 +100,7 @@ def _drop_packet(session: Session, act: Erasure, packet: Packet) -> None:
 def _drop_derived_copies(
     session: Session, act: Erasure, file: FileVersion, old_sha256: str
 ) -> None:
-    """Drop what was made from bytes that a file no longer has."""
+    """Drop the search text, PDFs, scans and e-mail attachments made from the old bytes."""
     search.remove_text(session, file.id)
     for export in queries.list_pdf_exports(session, file):
         if export.file_version is not None:
@@ -113,7 +119,7 @@ def _drop_derived_copies(
 
 
 def _erase_report_texts(session: Session, act: Erasure, file: FileVersion) -> None:
-    """Erase the free text of a report's stored answers, keeping the figures."""
+    """If the file is a progress report, erase its free text but keep the figures."""
     if (report_and_version := queries.find_report(session, file)) is None:
         return
     report, version = report_and_version

@@ -250,7 +250,7 @@ ROLE_SECTIONS = (
 
 
 def find_section(endpoint: str, actor: Actor | None = None) -> str | None:
-    """Return "chapter#anchor", or only the chapter."""
+    """Return the page's help section for the actor's role: "chapter#anchor" or "chapter"."""
     for page, has_role, section in ROLE_SECTIONS:
         if page == endpoint and has_role(actor, None) and not is_office(actor, None):
             return section

@@ -95,16 +95,18 @@ def _describe_pages_without_text(pages: list[_Page]) -> tuple[str, ...]:
 
 @dataclass(slots=True)
 class _RuledTable:
+    # The x positions of the column borders.
     xs: list[float]
-    page: int  # the last that it has reached
+    page: int  # The last page that the table extends to
     rows: list[list[source.SourceCell]]
 
     def continues_in(self, grid: Grid, page: _Page) -> bool:
+        """Say whether the grid is on the next page and has the same columns."""
         has_same_columns = len(self.xs) == len(grid.xs) and math.dist(self.xs, grid.xs) < NEAR
         return has_same_columns and self.page == page.number - 1
 
     def append_rows(self, rows: list[list[source.SourceCell]], page: int) -> None:
-        """Append a page's rows, merging a first row that continues the previous last row."""
+        """Append a page's rows, skipping repeated headers and rejoining a split row."""
         header, self.page = [cell.text for cell in self.rows[0]], page
         rows = [row for row in rows if [cell.text for cell in row] != header]
         cells = list(zip(self.rows[-1], rows[0], strict=True)) if rows else []
@@ -132,7 +134,8 @@ def _split_tables_and_text(
     """Yield tables and runs of lines, joining a table that continues on the next page."""
     last_table: _RuledTable | None = None
     for page in pages:
-        # One row is only a box, and what is in the margin a header, unless a table goes on there.
+        # Skip one-row grids (boxes) and grids in the margin (headers), unless they continue a
+        # table.
         grids = [
             candidate
             for candidate in page.grids
@@ -182,6 +185,7 @@ def _get_char_box(page: Any, index: int) -> tuple[float, float, float, float]:
 
 
 def _find_page_grids(page: Any) -> list[Grid]:
+    """Find the table grids drawn on a page; none if it has too many lines."""
     vertical, horizontal = [], []
     for path in page.get_objects([pdfium.FPDF_PAGEOBJ_PATH], max_depth=1):
         for left, bottom, right, top in _list_stroke_boxes(path):

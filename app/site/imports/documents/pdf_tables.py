@@ -18,7 +18,7 @@ from app.site.imports.documents.pdf_lines import (
 )
 from app.site.imports.domain.source import SourceCell
 
-NEAR = 3.0  # points: what lies nearer is the same rule, or the same edge
+NEAR = 3.0  # Points; closer lines count as the same rule or edge
 _PADDING = 5.0  # points, between a cell's text and its rule
 _MIN_COLUMNS = 3  # columns, of a table without rules
 _VALUE_PATTERN = re.compile(r"@|\d\d[-/.:]\d|\d \d{3}")
@@ -33,6 +33,7 @@ class Rule(NamedTuple):
 
 
 def _list_distinct_positions(rules: Iterable[Rule]) -> list[float]:
+    """Return the rules' positions in order, merging those within ``NEAR`` points."""
     positions: list[float] = []
     for position in sorted(rule.at for rule in rules):
         if not positions or position - positions[-1] > NEAR:
@@ -41,6 +42,7 @@ def _list_distinct_positions(rules: Iterable[Rule]) -> list[float]:
 
 
 def _has_rule_at(rules: Sequence[Rule], position: float, offset: float) -> bool:
+    """Say whether a rule near ``position`` spans ``offset`` along its length."""
     return any(
         abs(rule.at - position) <= NEAR and rule.start <= offset <= rule.end for rule in rules
     )
@@ -69,7 +71,7 @@ class Grid:
         return self.ys[0] < glyph.bottom < self.ys[-1] and self.xs[0] < glyph.right <= self.xs[-1]
 
     def rows(self, glyphs: Iterable[Glyph], page: int) -> list[list[SourceCell]]:
-        """Return the cells from the top; those merged downwards are repeated."""
+        """Sort the characters into rows of cells, repeating vertically merged cells."""
         columns, rows = range(len(self.xs) - 1), range(len(self.ys) - 1)
         origin_by_cell = {(x, y): self._find_merge_origin(x, y) for x in columns for y in rows}
         glyphs_by_cell: dict[tuple[int, int], Glyphs] = defaultdict(list)
@@ -160,7 +162,7 @@ def _group_into_rows(lines: Iterable[Glyphs]) -> Iterator[list[list[Glyphs]]]:
     for part in (part for line in lines for part in _split_line(line)):
         last = row[-1][-1] if row else part
         if row and part[0].left > last[-1].right and part[0].top > last[0].bottom:
-            if len(row) == 1:  # what stands higher up is text above the table
+            if len(row) == 1:  # Lines higher up are text above the table
                 above = [cell_line for cell_line in row[0] if cell_line[0].bottom > part[0].top]
                 yield from ([[cell_line]] for cell_line in above)
                 row[0] = row[0][len(above) :]
@@ -174,4 +176,5 @@ def _group_into_rows(lines: Iterable[Glyphs]) -> Iterator[list[list[Glyphs]]]:
 
 
 def _finish_row(row: list[list[Glyphs]]) -> list[list[list[Glyphs]]]:
+    """Return a multi-cell row as it is, or each line of a lone cell as its own row."""
     return [row] if row[1:] else [[[line]] for cell in row for line in cell]

@@ -44,7 +44,7 @@ def _convert_blocks(
 
 
 def _flatten(blocks: Iterable[word_reader.Block]) -> Iterator[source.SourceParagraph]:
-    """Yield a table as lines with tabs."""
+    """Convert blocks to paragraphs, with each table row as one tab-separated line."""
     for block in _convert_blocks(blocks):
         if isinstance(block, source.SourceParagraph):
             yield block
@@ -53,6 +53,7 @@ def _flatten(blocks: Iterable[word_reader.Block]) -> Iterator[source.SourceParag
 
 
 def _convert_rows(table: word_reader.Table) -> Iterator[list[source.SourceCell]]:
+    """Yield each row's cells by column, repeating vertically merged cells."""
     above: list[source.SourceCell] = []
     for row in table.rows:
         cells = [source.SourceCell()] * (row[-1].column + row[-1].span if row else 0)

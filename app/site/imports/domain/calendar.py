@@ -96,7 +96,10 @@ _SEPARATOR_PATTERN = re.compile(r"\t|, | - |: ")
 
 
 def _is_board_meeting_title(text: str) -> bool:
-    """Say whether it is "Styrelsemöte och konferens", and not "Kallelse till styrelsemötet"."""
+    """Say whether a title names a board meeting itself, not an event related to one.
+
+    "Styrelsemöte och konferens" does; "Kallelse till styrelsemötet" does not.
+    """
     board, other = _BOARD_PATTERN.search(text), _OTHER_EVENT_PATTERN.search(text)
     if board is None or other is None:
         return board is not None
@@ -164,7 +167,7 @@ def read_calendar(source: Source, context: Context, mapper: Mapper) -> list[Impo
     timed_days = {entry.day for entry in entries if entry.starts_at}
     for entry in sorted(entries, key=lambda entry: str(entry.day)):
         if entry.loose and not entry.title and not entry.starts_at and entry.day in timed_days:
-            continue  # named among the others first, and then with hours of its own
+            continue  # The day is listed twice; keep the entry that has times
         entry.cancelled = entry.cancelled or entry.day in cancelled_days
         row = _build_row(entry, defaults, names_board=names_board, has_times=has_times)
         if row.group == MEETING.name:
@@ -238,7 +241,7 @@ def _ask_if_own_meeting(row: ImportRow, title: str, mapper: Mapper, *, has_own: 
 
 
 def _infer_missing_years(entries: Sequence[CalendarEntry]) -> None:
-    """Give a date without a year the previous date's year, or the next at a new year."""
+    """Infer the year of yearless dates from the previous date, in place, with a doubt."""
     pairs = list(pairwise(entry.day for entry in entries if isinstance(entry.day, date)))
     is_rising = sum(a > b for a, b in pairs) <= max(1, sum(a < b for a, b in pairs))
     previous = None
@@ -295,6 +298,7 @@ def _build_row(
 def _build_meeting_row(
     entry: CalendarEntry, defaults: CalendarEntry, *, unsure: bool = False
 ) -> ImportRow:
+    """Build a meeting row with defaults and doubts; a cancelled meeting is left out."""
     is_cancelled = (
         entry.cancelled or _CANCELLED_PATTERN.search(f"{entry.title} {entry.place}") is not None
     )

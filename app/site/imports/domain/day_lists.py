@@ -236,6 +236,7 @@ def parse_default_time_and_place(source: Source, mapper: Mapper) -> CalendarEntr
 def _parse_table_entries(
     head: TableHeader, titles: list[str], mapper: Mapper
 ) -> Iterator[CalendarEntry]:
+    """Yield an entry for each dated row of a table, marking the cells read as used."""
     year = times.find_year(
         *(title_line.text for title_line in head.above), head.table.name, *titles
     )
@@ -265,7 +266,8 @@ def _parse_table_entries(
                 line.struck_or_hidden,
                 _describe_date_doubt(entry, cells[date_column], year),
             )
-            if not entry.starts_at:  # a meeting's remark is about it; another day's is its name
+            # Without a time, the remark names the day instead of annotating it
+            if not entry.starts_at:
                 entry.title = entry.title or head.text(line, "remark")
             mapper.use_line(head, line)
             remark = head.text(line, "remark") if entry.starts_at else ""
@@ -302,6 +304,7 @@ def _convert_us_date(text: str) -> str:
 
 
 def _parse_row_entry(date_text: str, cells: dict[str, str], year: int | None) -> CalendarEntry:
+    """Parse a row's dates and times into an entry, repairing times that Excel changed."""
     match = times.DAY.search(date_text)
     entry = (
         _build_entry(match, date_text[match.end() :], year)
@@ -349,6 +352,7 @@ def _parse_other_date_columns(
 
 
 def _parse_line_entries(source: Source, mapper: Mapper) -> Iterator[CalendarEntry]:
+    """Yield an entry for each date in the text, with the heading above it."""
     year, heading = times.find_year(source.name), ""
     for line in _list_lines_per_date(source):
         text = times.normalize_text(line)

@@ -33,7 +33,7 @@ STATE_WORDS = {
     MoveState.TAKEN_BACK: ("skipped", "Ångrad"),
 }
 MAX_FILES = 300
-MAX_SYNCHRONOUS_ROWS = 400  # rows that are saved while somebody waits; more are left to the worker
+MAX_SYNCHRONOUS_ROWS = 400  # Rows saved within the request; larger imports go to the worker
 DRAFT_DAYS = 14
 _ROWS_PER_PAGE = 150  # rows, children counted
 
@@ -71,7 +71,8 @@ class RowCorrection:
 
     values: Mapping[str, str]
     left_out: bool | None  # None: as the page showed it
-    untouched: frozenset[str] = frozenset()  # which keep what a colleague has corrected since
+    # Unedited fields, which keep a colleague's later corrections
+    untouched: frozenset[str] = frozenset()
 
 
 def apply_corrections(
@@ -149,7 +150,7 @@ def list_orphans(
     edited: Sequence[Mapping[str, Any]],
     after: Sequence[Mapping[str, Any]],
 ) -> list[tuple[Mapping[str, Any], Mapping[str, Any]]]:
-    """Return, as read and as corrected, the corrected rows that a new reading lacks."""
+    """List the corrected rows that a new reading lacks, as (original, corrected) pairs."""
     present = set(_list_row_keys(after))
     rows = zip(_list_row_keys(before), before, edited, strict=False)
     return [(old, new) for identity, old, new in rows if identity not in present and old != new]
@@ -195,7 +196,7 @@ def fill_shared_answers(
 
 
 def will_be_saved(groups: Mapping[str, Group], row: ImportRow) -> bool:
-    """Say whether a row is meant to be saved."""
+    """Say whether a row belongs to a saved group and is not left out."""
     return groups[row.group].saved and not row.left_out
 
 
@@ -241,7 +242,7 @@ def assign_page_numbers(sizes: Sequence[int]) -> list[int]:
 
 
 def needs_review(row: ImportRow) -> bool:
-    """Say whether somebody should look at a row before it is saved."""
+    """Say whether a row has errors or doubts and is not left out."""
     return bool(row.faults or row.doubts) and not row.left_out
 
 
@@ -252,5 +253,5 @@ def describe_outcome(saved_count: int, existing_count: int) -> str:
 
 
 def format_totals(totals: Mapping[int, int]) -> str:
-    """Return totals as the value of the box that confirms them."""
+    """Format yearly totals as "year:öre" pairs, the confirmation checkbox's value."""
     return " ".join(f"{year}:{ore}" for year, ore in totals.items())

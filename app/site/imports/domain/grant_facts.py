@@ -61,11 +61,11 @@ class GrantFacts:
     delegated: bool = False
     case: str = ""
     direction: str = ""
-    omitted: str = ""  # why it is left out unless chosen
+    omitted: str = ""  # Why the row is left out by default
     doubt: str = ""  # about its amounts
     read: str = ""
     where: str = ""
-    cells: list[SourceCell] = field(default_factory=list)  # that it was read from
+    cells: list[SourceCell] = field(default_factory=list)  # The cells that it was read from
 
     @property
     def years(self) -> range:
@@ -99,7 +99,7 @@ def may_be_grant(text: str, unit: str) -> bool:
 
 
 def to_kronor(amount: int) -> float:
-    """Return öre as kronor for JSON, with whole kronor as a whole number."""
+    """Convert öre to kronor for JSON, as an integer when there are no öre left."""
     return amount / 100 if amount % 100 else amount // 100
 
 

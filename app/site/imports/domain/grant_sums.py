@@ -11,7 +11,8 @@ from app.site.imports.domain.source import SourceLine
 
 EMPTY_AMOUNT_PATTERN = re.compile(r"[-\s]*(?:0(?:,0+)?)?\s*(?:t?kr)?")
 _SUM_WORD = re.compile(r"(?i)\b(?:(?:del|total)?summa|totalt?|s:a|sammanlagt)\b")
-_PART = re.compile(r"(?i)\W*(?:varav|därav)\b")  # only leaves the row to the person
+# Such a row is left for the user to decide on
+_PART = re.compile(r"(?i)\W*(?:varav|därav)\b")
 _DATED_COLUMNS = ("starts_on", "ends_on", "period", "decided_on", "paragraph", "case")
 
 
@@ -43,7 +44,7 @@ class RowClassifier:
         ]
 
     def classify(self, index: int) -> RowRole:
-        """Return what the row at an index below the head is."""
+        """Classify the data row at an index as an item, a sum or something doubtful."""
         line = self.head.below[index]
         is_labelled = self._is_labelled_as_sum(line)
         if _PART.match(self.head.text(line, "name")):
@@ -60,13 +61,16 @@ class RowClassifier:
         return RowRole.POSSIBLE_SUM if is_possible else RowRole.ITEM
 
     def _is_dated(self, line: SourceLine) -> bool:
+        """Say whether a row has a digit in a date, period, § or case number column."""
         return any(re.search(r"\d", self.head.text(line, name)) for name in _DATED_COLUMNS)
 
     def _has_facts(self, line: SourceLine) -> bool:
+        """Say whether a row is dated, or has both a name and a separate owner."""
         name, owner = self.head.text(line, "name"), self.head.text(line, "owner")
         return self._is_dated(line) or bool(name and owner and owner not in name)
 
     def _is_labelled_as_sum(self, line: SourceLine) -> bool:
+        """Say whether a row has a word such as "summa", or no label at all."""
         has_words = re.search(r"[^\W\d]{4}", line.text) or self.head.text(line, "name")
         return bool(_SUM_WORD.search(line.text)) or not (has_words or self.head.text(line, "year"))
 
@@ -85,6 +89,7 @@ class RowClassifier:
         return max(self._count_rows_to_reach(self.amounts[index], run) for run in runs)
 
     def _count_rows_to_reach(self, target: Counter[int], run: Iterable[int]) -> int:
+        """Count the first rows of a run that add up to the target; 0 if none do."""
         total: Counter[int] = Counter()
         for count, index in enumerate(run if target else (), start=1):
             total.update(self.amounts[index])

@@ -148,6 +148,7 @@ class _Sheet:
         return unit or line.at(column).implied_unit
 
     def _check_total(self, line: SourceLine, facts: GrantFacts) -> str:
+        """Return a warning if the yearly amounts differ from the row's total, else ""."""
         if not (self.head.years and (text := self.text(line, "amount"))):
             return ""
         column = self.head.columns["amount"]
@@ -171,6 +172,7 @@ class _Sheet:
         return " ".join(re.findall(r"[^\W\d]+", rest))
 
     def _read_amounts(self, line: SourceLine, facts: GrantFacts) -> Iterator[Amount]:
+        """Yield a row's (year, amount) pairs; a per-year amount also sets a doubt."""
         years_by_ordinal = dict(enumerate(facts.years, start=1))  # "År 1"
         for column, year in sorted(self.head.years.items(), key=lambda pair: pair[::-1]):
             if not EMPTY_AMOUNT_PATTERN.fullmatch(
@@ -264,6 +266,7 @@ class _Statuses:
         is_sure: bool = True,
         is_status: bool = False,
     ) -> None:
+        """Ask about a title, heading or decision text, unless it suggests granted."""
         suggestion = grant_words.guess_status(text, self.known)
         if suggestion != GRANTED and not grant_words.says_granted(text):
             self._ask(facts, topic, text, suggestion if is_sure else "", is_status=is_status)
@@ -271,6 +274,7 @@ class _Statuses:
     def _ask(
         self, facts: GrantFacts, topic: str, text: str, suggestion: str, *, is_status: bool = False
     ) -> None:
+        """Ask if a text means granted, and mark the row as omitted or doubtful if not."""
         meaning = self.mapper.ask(topic, text, grant_words.OPTIONS, suggestion, required=True)
         question = f"Det framgår inte om ”{text[:80]}” betyder att insatsen är beviljad."
         if meaning == NOT_GRANTED:

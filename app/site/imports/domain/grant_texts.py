@@ -46,7 +46,7 @@ _LONGEST_NAME = 80
 
 
 def read_grant_texts(source: Source, mapper: Mapper) -> Iterator[GrantFacts]:
-    """Yield each initiative that the text names with an amount."""
+    """Yield each initiative with an amount, flagging those not clearly granted."""
     is_list_of_grants = grant_words.says_granted(source.text.partition("\n")[0])
     for lines in filter(_contains_amount, _group_lines_by_initiative(source)):
         facts = _parse_facts(lines)

@@ -43,12 +43,12 @@ def guess_status(text: str, neutral_words: Container[str] = ()) -> str:
 
 
 def says_not_granted(text: str) -> bool:
-    """Say whether a text has a word against granting, and none of granting."""
+    """Say whether a text has a word like "avslag" and none like "beviljad"."""
     return guess_status(text) == NOT_GRANTED and not any(map(_GRANTED.fullmatch, split_words(text)))
 
 
 def says_granted(text: str) -> bool:
-    """Say whether a text has a word of granting, and none against it."""
+    """Say whether a text has a word like "beviljad" and none like "avslag"."""
     return any(map(_GRANTED.fullmatch, split_words(text))) and guess_status(text) != NOT_GRANTED
 
 

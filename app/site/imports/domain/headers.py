@@ -24,7 +24,8 @@ class TableHeader:
     columns: Mapping[str, int]
     above: tuple[SourceLine, ...]
     below: tuple[SourceLine, ...]
-    years: Mapping[int, int] = field(default_factory=dict)  # by column, whose grant it holds
+    # The grant year of each amount column, by column index
+    years: Mapping[int, int] = field(default_factory=dict)
 
     def cell(self, line: SourceLine, name: str) -> SourceCell:
         """Return a row's cell in a named column, an empty one if the table lacks the column."""
@@ -45,8 +46,8 @@ def build_synonyms(**columns: str) -> dict[str, list[str]]:
     return {column: names.split(", ") for column, names in columns.items()}
 
 
-_MAX_TITLE_ROWS = 30  # rows that may stand above a head
-_MIN_HEADER_COLUMNS = 3  # columns that make a row further down a head of its own
+_MAX_TITLE_ROWS = 30  # Rows allowed above a header
+_MIN_HEADER_COLUMNS = 3  # Known columns needed for a later row to count as a header
 _NO_NAME = re.compile(r"(?i)[ _-]id$| - (?:label|type)$|@")
 _DITTO = re.compile(r"[-– ]*[\"”″〃][-– ]*|d:o|dito", re.IGNORECASE)
 _ASIDE = re.compile(r"(?<=\S)\s*\(.*\)")
@@ -166,7 +167,7 @@ def is_known_column_name(name: str, column_synonyms: Synonyms) -> bool:
 
 @lru_cache(maxsize=4096)
 def _normalize_column_name(name: str) -> str:
-    """Return a column's name as a database would have it too: "fornamn"."""
+    """Normalise a column name for comparison: "Förnamn" becomes "fornamn"."""
     return comparison_key(_SHORTENED.sub("dokument", name)).translate(_DOTLESS)
 
 

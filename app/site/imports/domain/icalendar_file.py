@@ -31,10 +31,10 @@ class CalendarEntry:
     under: str = ""  # the heading above it
     loose: bool = False  # ``title`` is all the words of a line, the place among them
     cancelled: bool = False
-    remarks: tuple[str, ...] = ()  # from columns for them and for statuses
+    remarks: tuple[str, ...] = ()  # From the remark and status columns
     yearless: str = ""  # the day as it is written, when that is without a year
     doubt: str = ""
-    cut_off: str = ""  # says that its series goes on unread
+    cut_off: str = ""  # A warning that the rest of its series was not read
     read: str = ""
     where: str = ""
 
@@ -105,7 +105,7 @@ def _list_property_times(event: Any, name: str) -> list[datetime]:
 
 
 def _list_entries(event: Any, moved: set[tuple[Any, date]]) -> list[CalendarEntry]:
-    """Return an event's days. The last one says so if the series goes on unread."""
+    """List an event's occurrences except excluded and moved ones; flag a cut series."""
     first = _to_aware_datetime(event["DTSTART"].dt)
     repeats = list(islice(_expand_recurrences(event, first), _MAX_REPETITIONS + 1))
     starts = set(

@@ -113,7 +113,7 @@ def _drop_shared_doubts(rows: list[ImportRow]) -> list[ImportRow]:
 
 
 def _keep_tables_with_amounts(tables: Sequence[list[GrantFacts]]) -> list[list[GrantFacts]]:
-    """Return the tables that have amounts, and what other sheets say of the same initiatives."""
+    """Keep tables with amounts and other tables' rows about them; fill in known owners."""
     funded_names = {comparison_key(row.name) for table in tables for row in table if row.amounts}
     owners = {
         (comparison_key(row.name), row.owner) for table in tables for row in table if row.owner
@@ -131,6 +131,7 @@ def _keep_tables_with_amounts(tables: Sequence[list[GrantFacts]]) -> list[list[G
 
 
 def _merge_into_row(rows: Sequence[GrantFacts]) -> ImportRow:
+    """Merge one initiative's facts into a review row; this modifies the first of them."""
     facts = rows[0]
     decisions = {
         (entry.decided_on, entry.paragraph) for entry in rows if entry.decided_on or entry.paragraph
@@ -212,6 +213,7 @@ def _build_amount_rows(facts: GrantFacts) -> Iterator[ImportRow]:
 
 
 def _sum_row_by_year(row: ImportRow) -> dict[int, int]:
+    """Sum a row's included amounts in öre by year, dropping years that total zero."""
     ore_by_year: dict[int, int] = {}
     for amount_row in row.list_children(AMOUNT.name):
         if amount_row["year"] is not None and amount_row["ore"]:

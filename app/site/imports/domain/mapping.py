@@ -149,7 +149,7 @@ class Mapper(Usage):
     def _list_choices(
         self, head: TableHeader, options: Mapping[str, str], names: Mapping[int, str]
     ) -> dict[int, Choice]:
-        """Return a choice for each filled column; sheets with the same head share theirs."""
+        """Register and return a choice per filled column, shared by identical headers."""
         table_id = _make_id(*head.line.filled, *names.values())
         self._tables.setdefault(table_id, []).append(head)
         choices = {}
@@ -171,7 +171,10 @@ class Mapper(Usage):
         self.use_cells(map(line.at, [*columns, *head.years]))
 
     def list_choices(self) -> list[Choice]:
-        """Return columns and statuses, after the reading. Tables read as text need no mapping."""
+        """List the column and status choices with samples; call this after parsing.
+
+        Tables that were read as text need no mapping and are skipped.
+        """
         choices = []
         for choice in self._choices.values():
             heads = self._tables.get(choice.table, [])

@@ -89,7 +89,7 @@ _NO_NAME = (
     r"|från|kopia|hej|hälsningar|mvh|mandat\w*|adress\w*|kontakt\w*|förtroendevalda|uppdaterad"
     r"|personlig|övriga|för|som|vald|utsedd|kommunalråd|regionråd|\w+chef|personnummer)\b"
 )
-_MASK_CHAR = "\0"  # stands for what has been recognised
+_MASK_CHAR = "\0"  # Replaces text that has already been matched
 
 
 def find_mentions(line: str, context: Context) -> list[Mention]:

@@ -70,7 +70,7 @@ def read_people(source: Source, context: Context, mapper: Mapper) -> Iterator[Im
     ]
     for entry, only_a_name in zip(entries, name_only_flags, strict=True):
         row = _build_person_row(entry, file_defaults, context)
-        # Two words with capitals may be anything, when the others have more to them.
+        # A bare name is suspect when the other entries have more facts.
         if only_a_name and not all(name_only_flags):
             row = replace(row, doubts={"": "Det här är kanske inte en person."}, left_out=True)
         yield row
@@ -87,7 +87,8 @@ def _build_person_row(entry: PersonEntry, file_defaults: Facts, context: Context
     group = body if not role and body != context.board else ""  # named, but without a role
     body = "" if role in NON_BODY_ROLES or not role else body
     if group:
-        facts = entry.above | entry.own_facts  # a term that is said once is the board's
+        # A term stated once for the file applies only to the board
+        facts = entry.above | entry.own_facts
     member = told.resolve_member_name(
         clean_line(fold_for_search(facts.get(MentionKind.MEMBER, ""))), context
     )
@@ -123,7 +124,7 @@ def _build_person_row(entry: PersonEntry, file_defaults: Facts, context: Context
 
 
 def _ask_for_role(row: ImportRow, heading: str, context: Context) -> ImportRow:
-    """Propose a body from the heading, and flag the missing role for review, once a heading."""
+    """Suggest a body from the heading and flag the missing role, shared per heading."""
     row = replace(row, extra={"list": heading or context.board, "shared": ["role", "body"]})
     if not heading:
         return row
@@ -146,7 +147,10 @@ def _ask_for_role(row: ImportRow, heading: str, context: Context) -> ImportRow:
 def _parse_term(
     facts: Facts, own_facts: Facts, doubts: dict[str, str], board: Context | None
 ) -> dict[str, Any]:
-    """Return the first and last day. ``board`` is given for a seat in the board."""
+    """Return a seat's first and last day, adding to ``doubts`` if only years are given.
+
+    ``board`` is given for a seat in the board.
+    """
     days = {kind: facts.get(kind, "") for kind in (MentionKind.FROM, MentionKind.TO)}
     if years := facts.get(MentionKind.YEARS):
         year_bounds = {MentionKind.FROM: years[:4], MentionKind.TO: f"20{years[-2:]}"}

@@ -72,12 +72,12 @@ def find_people_header(table: SourceTable) -> TableHeader | None:
     if head is None or not head.columns.keys() & set(_NAMING):
         return None
     head = _map_paired_name_columns(head)
-    # A first person who is "Ordinarie" and has a "Tel. 070…" is no head.
+    # A row with contact details is a person, even if it says "Ordinarie" and "Tel.".
     return None if re.search(r"@|\d{3}[- ]\d\d|: \w+ [A-ZÅÄÖ]", head.line.text) else head
 
 
 def _map_paired_name_columns(head: TableHeader) -> TableHeader:
-    """Name two columns of names after "Ordinarie" and "Ersättare" in the row above, or beside."""
+    """Map two name columns by the "Ordinarie" and "Ersättare" headings above them."""
     rows = [*head.above[-1:], head.line, *head.below[:1]]
     for upper, lower in pairwise(rows):
         names = [

@@ -75,7 +75,7 @@ class PersonEntry:
     doubts: dict[str, str] = field(default_factory=dict)
 
     def add_mentions(self, new_mentions: Iterable[Mention]) -> None:
-        """Store each mention, unless a value of its kind is already known."""
+        """Store each mention of a new kind; a later role also replaces "ledamot"."""
         for mention in new_mentions:
             if (
                 mention.about is MentionKind.ROLE
@@ -91,13 +91,19 @@ class _Reader:
     def __init__(self, context: Context, mapper: Mapper) -> None:
         self.context, self.mapper = context, mapper
         self.entries: list[PersonEntry] = []
-        self.once: Facts = {}  # the term, when it is said for all
+        self.once: Facts = {}  # The term of office, if stated once for everyone
         self.above: Facts = {}
-        self.sides: dict[Role, PersonEntry] = {}  # the last ones, of two columns of names
-        self.has_sheets = False  # with a list on each of several
+        # The latest entry in each of two name columns
+        self.sides: dict[Role, PersonEntry] = {}
+        self.has_sheets = False  # Several sheets each have a list of people
         self.latest = 0  # the last year that a sheet is named after
 
     def _read_heading(self, text: str, *, ask: bool = False) -> None:
+        """Remember a heading's role, body, member and term for the people below it.
+
+        With ``ask``, the user is asked whether people under an unknown heading still hold their
+        seats.
+        """
         values_by_kind = {
             mention.about: mention.value for mention in reversed(find_mentions(text, self.context))
         }
@@ -166,6 +172,7 @@ class _Reader:
         self.above = previous_above
 
     def _read_list(self, table: SourceTable, *, loose: bool) -> None:
+        """Read one list by its mapped columns, or as text if it has no header."""
         self.sides = {}
         if head := self.mapper.map_columns(table, find_people_header(table), COLUMNS):
             for line in head.above:
@@ -211,6 +218,7 @@ class _Reader:
         return line.filled if is_cell_per_person else ["\t".join(line.filled)]
 
     def _read_row(self, head: TableHeader, line: SourceLine) -> None:
+        """Read a table row as extra contact details, a heading, or one or more people."""
         first = line.filled[0]
         is_single_cell = len(set(line.filled)) == 1
         if self._merge_contact_row(head, line):
@@ -332,7 +340,7 @@ class _Reader:
         return entry.own_facts, [*cells.values(), *used], doubt
 
     def _ask_status(self, head: TableHeader, line: SourceLine, facts: Facts) -> str:
-        """Mark a person who has left; return a doubt about any remark that is not mapped."""
+        """Ask what a row's remarks mean, mark a former member, and return any doubt."""
         doubt = ""
         if line.struck_or_hidden:
             facts["former"] = "Struken eller dold rad"
@@ -464,7 +472,7 @@ class _Reader:
     def text(
         self, paragraphs: Sequence[SourceParagraph], where: str = "", *, titled: bool = True
     ) -> None:
-        """Read running text: a line without a name is a heading, or more about the one above."""
+        """Read people from text; a nameless line is a heading or adds to the last person."""
         lines = [
             (sentence, paragraph, find_mentions(sentence, self.context))
             for paragraph in paragraphs
@@ -624,7 +632,7 @@ def _rejoin_broken_emails(source: Source) -> Source:
 
 
 def _starts_new_person(line: str, following: str) -> bool:
-    """Say whether a line of a PDF is about somebody else, however full the one above is."""
+    """Say whether a PDF line starts a new person, even after a full line."""
     return following[0].isupper() and re.search(r"(?:@\S*|[\d.)])$", line) is not None
 
 

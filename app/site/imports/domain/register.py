@@ -241,7 +241,7 @@ def _detect_direction_column(head: TableHeader) -> TableHeader:
 
 
 def read_register(source: Source, _context: Context, mapper: Mapper) -> Iterator[ImportRow]:
-    """Parse a register into a row per case, with its records as children."""
+    """Parse a register into a numbering row and a row per case, with its records."""
     cases: dict[str, list[tuple[TableHeader, SourceLine]]] = {}
     for head in _map_headers(source, mapper):
         number = ""
@@ -301,7 +301,7 @@ def _flag_unusual_numbers(rows: Sequence[ImportRow]) -> list[ImportRow]:
 
 
 def _read_case_number(head: TableHeader, line: SourceLine) -> str:
-    """Return the case number as the office wrote it, before Excel made it a date."""
+    """Read a line's case number: undo Excel dates, add the year, drop a record suffix."""
     cell = head.cell(line, "number" if "number" in head.columns else "serial")
     text = parse_case_number(cell)
     if text.isdecimal() and len(text) < len("2025"):
@@ -336,6 +336,8 @@ def _get_date_cell(head: TableHeader, line: SourceLine) -> SourceCell:
 def _build_case_row(
     number: str, lines: Sequence[tuple[TableHeader, SourceLine]], mapper: Mapper
 ) -> ImportRow:
+    """Build a case's review row from its lines, with its records, status and secrecy."""
+
     def first_text(name: str) -> str:
         return next(filter(None, (clean_line(head.text(line, name)) for head, line in lines)), "")
 
@@ -406,6 +408,7 @@ def _leave_out_struck(row: ImportRow) -> ImportRow:
 
 
 def _is_public(mark: str) -> bool:
+    """Say whether a secrecy cell is empty or says that the case is public."""
     return (
         comparison_key(mark) in _NO
         or re.fullmatch(r"\d?(?:offentlig|öppen|ejsekretess)\w*", comparison_key(mark)) is not None
@@ -413,7 +416,7 @@ def _is_public(mark: str) -> bool:
 
 
 def _parse_closed_state(state: str, doubts: dict[str, str], mapper: Mapper) -> tuple[bool, str]:
-    """Return whether a case is closed, and when; a status without a day is mapped once."""
+    """Return whether a case is closed, and when; an unknown status adds to ``doubts``."""
     day = times.DAY.search(times.normalize_text(state))
     if not comparison_key(state) or (
         not _STILL_OPEN.match(comparison_key(state)) and re.search(r"\d\d", state)
@@ -442,6 +445,7 @@ def _find_secrecy_remark(lines: Sequence[tuple[TableHeader, SourceLine]]) -> str
 
 
 def _has_parties(head: TableHeader) -> bool:
+    """Say whether the table has a party, sender or receiver column."""
     return bool({"party", "sender", "receiver"} & {*head.columns})
 
 
@@ -500,7 +504,7 @@ def _build_record_row(
 
 
 def _suggest_direction(head: TableHeader, line: SourceLine) -> str:
-    """Return what a column says, or which of several columns is filled."""
+    """Infer a record's direction from its columns or sheet name; else return the text."""
     text = head.text(line, "direction")
     for direction, words in _DIRECTION_PATTERNS:
         if words.fullmatch(comparison_key(text)):

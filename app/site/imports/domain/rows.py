@@ -68,8 +68,8 @@ class Group:
     saved: bool = True
     note: str = ""
     adds: Mapping[str, str] = field(default_factory=dict)  # children to add: "en paragraf"
-    counted: bool = True  # False for a setting that comes along
-    rather: str = ""  # the button that makes it the row which stands in ``extra["rather"]``
+    counted: bool = True  # False for a setting, which is left out of the row counts
+    rather: str = ""  # The label of the button that converts the row to ``extra["rather"]``
     title_prefix: str = ""  # "§"
 
 
@@ -249,6 +249,7 @@ def validate_row(groups: Mapping[str, Group], row: ImportRow) -> ImportRow:
 
 
 def _mask_text(text: str, telephones: Sequence[str]) -> str:
+    """Mask each personnummer in a text, except the given telephone numbers."""
     for start, end in reversed(sensitive.personal_number_spans(text)):
         if text[start:end] not in telephones:
             text = f"{text[:start]}{sensitive.MASKED}{text[end:]}"
@@ -256,6 +257,7 @@ def _mask_text(text: str, telephones: Sequence[str]) -> str:
 
 
 def _mask_nested(data: Any) -> Any:
+    """Mask each personnummer in the strings of nested dicts and lists."""
     if isinstance(data, dict):
         return {name: _mask_nested(value) for name, value in data.items()}
     if isinstance(data, list | tuple):

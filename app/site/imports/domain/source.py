@@ -51,7 +51,7 @@ class SourceParagraph:
 
     @property
     def whole(self) -> str:
-        """Return it as it is read, a tab between label and text."""
+        """The text with its numbering label in front, separated by a tab."""
         return f"{self.label}\t{self.text}" if self.label else self.text
 
 
@@ -67,7 +67,7 @@ class SourceCell:
     value: Stored = None
     bold: bool = False
     struck: bool = False  # through
-    hidden: bool = False  # its row is
+    hidden: bool = False  # Its row is hidden in the sheet
     implied_unit: str = ""  # "tkr" when the number format has scaled it to thousands
     paragraphs: tuple[SourceParagraph, ...] = ()  # in Word
     origin: object = field(default_factory=object, compare=False, repr=False)
@@ -98,7 +98,7 @@ class SourceLine:
 
     @property
     def struck_or_hidden(self) -> bool:
-        """Say whether it is struck through, or hidden in the sheet."""
+        """Say whether the first or second filled cell is struck through or hidden."""
         return self.struck or any(c.hidden for c in [c for c in self.cells if c.text][:2])
 
     @property
@@ -135,7 +135,7 @@ class Source:
     margins: tuple[SourceParagraph, ...] = ()  # Word's headers and footers
     raw: str = field(default="", repr=False)  # plain text with its white space, for a calendar
     remarks: tuple[str, ...] = ()  # on what is hidden or struck through
-    unread: tuple[str, ...] = ()  # what a person sees but the blocks do not hold
+    unread: tuple[str, ...] = ()  # Visible content that is missing from ``blocks``
 
     @property
     def paragraphs(self) -> list[SourceParagraph]:
@@ -154,7 +154,7 @@ class Source:
 
     @property
     def text(self) -> str:
-        """Return all of it, a line for each paragraph and row, tabs between cells."""
+        """The whole text, with a line per paragraph or row and tabs between cells."""
         return "\n".join(
             block.whole
             if isinstance(block, SourceParagraph)
@@ -230,6 +230,7 @@ def _normalize_us_dates(lines: Sequence[SourceLine]) -> tuple[SourceLine, ...]:
 
 
 def _sanitize_cell(raw_cell: SourceCell | str, *, masked: bool) -> SourceCell:
+    """Clean a cell and mask personnummer; if ``masked``, any cell with six digits or more."""
     cell = SourceCell(raw_cell) if isinstance(raw_cell, str) else raw_cell
     digits = sum(map(str.isdecimal, cell.text))
     if masked and digits >= len("800101"):

@@ -30,7 +30,7 @@ def dump_source(source: Source) -> dict[str, Any]:
 
 
 def load_source(data: Mapping[str, Any]) -> Source:
-    """Return the source that ``dump_source`` was given."""
+    """Rebuild a source from the output of ``dump_source``."""
     return Source(
         data["name"],
         SourceFormat(data["form"]),

@@ -65,7 +65,7 @@ class Usage:
             self._passages[word] |= {self._count - 1, self._count}
 
     def has_text(self, text: str) -> bool:
-        """Say whether every line of a text lies within what has been read."""
+        """Say whether every line of a text occurs in a passage marked as read."""
         for line in text.split("\n"):
             passages = [
                 self._passages.get(word, set()) for word in _split_words(_LEAD.sub("", line))
@@ -114,6 +114,7 @@ class Usage:
         return any(cell.text and cell.origin in self.cells for cell in line.cells)
 
     def _list_unread_in_table(self, table: SourceTable) -> Iterator[Unread]:
+        """Yield a table's unread rows and columns, marking its title rows as read."""
         used = [self.is_used(line) or self.has_text(line.text) for line in table.lines]
         is_data = (
             is_used and line.filled[1:] for is_used, line in zip(used, table.lines, strict=True)
@@ -148,6 +149,7 @@ class Usage:
     def _build_entry(
         self, where: str, quotes: Sequence[str], cells: Sequence[SourceCell], name: str = ""
     ) -> Unread:
+        """Build an ``Unread`` with shortened quotes and the sum of the cells' amounts."""
         short_quotes = [_shorten(quote) for quote in quotes[:_MAX_QUOTES]]
         suffix = f" och {len(quotes) - len(short_quotes)} till" if quotes[_MAX_QUOTES:] else ""
         amounts = [amount for cell in cells for amount in self._list_amounts(cell, name)]
@@ -170,6 +172,7 @@ def _split_words(text: str) -> list[str]:
 
 
 def _is_title(text: str) -> bool:
+    """Say whether a text is short and has no final full stop, "@" or amount."""
     is_short = len(text) <= _MAX_TITLE_LENGTH and not text.endswith(".")
     return (
         is_short and "@" not in text and not grant_facts.contains_amount(times.normalize_text(text))

@@ -14,6 +14,7 @@ from app.site.imports.services.kind import CreatedIds, Kind, SaveContext
 
 
 def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
+    """Describe the imported minutes or overlapping planned meeting that day, else ""."""
     session, year = saving.session, row["held_on"].year
     board_id = organisation.get_board(session).id
     if any(

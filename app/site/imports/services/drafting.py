@@ -21,7 +21,7 @@ from app.site.imports.services.reading import Reading, read_source
 
 
 def get_draft_for_update(session: Session, move_id: int) -> Move:
-    """Lock a draft import and mark it as changed; raise DomainError if not a draft."""
+    """Lock a draft, mark it changed and clear its error; refuse other states."""
     move = queries.get_import(session, move_id, locked=True)
     if move.state is not drafts.MoveState.DRAFT:
         raise DomainError("moving_in.no_draft")

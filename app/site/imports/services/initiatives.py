@@ -41,6 +41,7 @@ def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
 
 
 def _save_initiative(saving: SaveContext, row: ImportRow) -> None:
+    """Import an initiative into its case, and mark its past reports as imported."""
     grant = initiatives.build_grant(row, clock.today())
     case_id = _find_or_open_case(saving, grant, row["case"])
     initiative = initiative_services.import_initiative(

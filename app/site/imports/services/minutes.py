@@ -27,6 +27,7 @@ def _get_body_id(session: Session, row: ImportRow) -> int:
 
 
 def _check_body(context: Context, row: ImportRow) -> dict[str, str]:
+    """Return an error for the ``body`` field if the association has no such body."""
     if not row["body"] or source.comparison_key(row["body"]) in map(
         source.comparison_key, context.bodies
     ):
@@ -41,6 +42,7 @@ def _describe_duplicate(saving: SaveContext, _row: ImportRow) -> str:
 
 
 def _save_minutes(saving: SaveContext, row: ImportRow) -> None:
+    """Import the minutes and advance the § counter; refuse numbers already in use."""
     session, facts = saving.session, minutes.build_minutes_facts(row)
     if saving.actor is None and "last_number" in row.doubts:  # a command has nobody to ask
         raise DomainError("moving_in.minutes_unconfirmed")
@@ -72,6 +74,7 @@ def _get_highest_paragraph_number(session: Session, body_id: int, year: int) -> 
 
 
 def _undo_import(session: Session, _actor: Actor | None, created_ids: CreatedIds) -> None:
+    """Delete the imported minutes and their §§, and turn the § counters back."""
     imported_minutes = [
         legacy_minutes.get_minutes(session, minutes_id)
         for minutes_id in created_ids.get("earlier_minutes", ())

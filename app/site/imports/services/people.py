@@ -23,6 +23,7 @@ def _build_person_facts(row: ImportRow) -> PersonFacts:
 
 
 def _resolve_body_name(session: Session, row: ImportRow) -> str | None:
+    """Return the seat's body, by default the board or only group; None if it has none."""
     if row["role"] in people.NON_BODY_ROLES:
         return None
     existing = load_import_context(session)
@@ -68,6 +69,7 @@ def _build_namesake_question(saving: SaveContext, row: ImportRow) -> Question | 
 
 
 def _save_person_and_seat(saving: SaveContext, row: ImportRow) -> None:
+    """Find or create the person and add any seat, creating its body and member too."""
     session, actor = saving.session, saving.actor
     person_id = matching.find_or_create_person(
         session, actor=actor, facts=_build_person_facts(row), answer=row["same_as"]

@@ -25,6 +25,7 @@ class Progress:
         event.listen(session, "after_rollback", self._remove)
 
     def advance(self) -> int:
+        """Count one more row, write the progress note every 25th, and return the count."""
         self.done += 1
         if self._can_write and self.done % _WRITTEN_EVERY == 0:
             content = f"{self.done} {self._total} {time.time():.0f}".encode()
@@ -41,6 +42,7 @@ class Progress:
 
 
 def count_done(move_id: int) -> int:
+    """Read the number of processed rows from the progress note; 0 if there is none."""
     with suppress(*_STORAGE_ERRORS, ValueError):
         return int(get_storage().read_note(f"{_PREFIX}{move_id}").partition(b" ")[0])
     return 0

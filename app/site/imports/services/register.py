@@ -68,7 +68,7 @@ def _list_missing_records(session: Session, case: Case, row: ImportRow) -> list[
     ) != source.comparison_key(row["heading"])
     if is_other_case and not initiatives.find_imported_application_id(
         session, case.id
-    ):  # whose heading was made up here
+    ):  # Such a case has a generated heading
         raise DomainError(
             "moving_in.case_taken", field="number", number=case.number, heading=case.heading
         )
@@ -98,6 +98,7 @@ def _has_generated_heading(session: Session, case: Case) -> bool:
 
 
 def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
+    """Explain why a case or numbering row is skipped, or return "" to save it."""
     if row.group == "numbering":
         pattern = organisation.get_charter(saving.session).case_pattern
         if pattern not in (Charter().case_pattern, parse_typed_pattern(row["pattern"], "serial")):
@@ -130,6 +131,7 @@ def _replaces_generated_heading(saving: SaveContext, case: Case, row: ImportRow)
 
 
 def _save_register_row(saving: SaveContext, row: ImportRow) -> None:
+    """Save the case number pattern, or a new or extended case with any secrecy mark."""
     session, actor = saving.session, saving.actor
     if row.group == "numbering":
         pattern = parse_typed_pattern(row["pattern"], "serial")
@@ -147,6 +149,7 @@ def _save_register_row(saving: SaveContext, row: ImportRow) -> None:
 
 
 def _add_to_case(saving: SaveContext, case: Case, row: ImportRow) -> None:
+    """Add missing records to a case, replace a generated heading, advance the counter."""
     session, actor = saving.session, saving.actor
     if number := parse_foreign_number(row["number"], case.opened_on.year):
         counters.continue_from(session, build_counter_name(number.year), number.serial)
@@ -223,6 +226,7 @@ class NewCaseBatch:
 
 
 def _undo_import(session: Session, actor: Actor | None, created_ids: CreatedIds) -> None:
+    """Restore the default case number pattern if the import added a setting."""
     if "setting" in created_ids:  # Through the service, so that it is logged
         charter = replace(organisation.get_charter(session), case_pattern=Charter().case_pattern)
         organisation_services.change_settings(session, actor=actor, charter=charter)

@@ -81,7 +81,7 @@ def _is_large(move: Move) -> bool:
 
 
 def blocks_others(move: Move) -> bool:
-    """Say whether others will notice the saving: SQLite has one writer at a time."""
+    """Say whether the import is large and on SQLite, so that saving blocks other writes."""
     return _is_large(move) and db.engine().dialect.name == "sqlite"
 
 
@@ -107,7 +107,7 @@ def save_import(
     move: Move,
     on_progress: Callable[[int], None] = lambda _done: None,
 ) -> None:
-    """Save every included row that does not already exist, reporting progress per row."""
+    """Save the new, included rows and clear the draft's data; raise if any row fails."""
     queries.get_import(session, move.id, locked=True)
     refusals: dict[tuple[int, int], Mapping[str, str]] = {}
     counter, created_by_part = Progress(session, move.id, count_rows(move)), {}
@@ -202,7 +202,7 @@ def save_next_queued_import() -> None:
     try:
         _save_queued_import(move_id)
     except Exception as error:
-        if outages.explain_error(error, None):  # the server lacks something: tried again next round
+        if outages.explain_error(error, None):  # A server outage: retried in the next round
             raise
         if not isinstance(error, DomainError):
             log.exception("Import %s kunde inte sparas.", move_id)

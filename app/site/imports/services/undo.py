@@ -34,7 +34,7 @@ _NAMED_BY = ("name", "number", "heading", "held_on")
 
 
 def _list_kinds_in_undo_order(move: Move) -> list[Kind]:
-    """Return the kinds that it has, the last saved first."""
+    """List the import's kinds in the reverse of their save order."""
     return list({kind.name: kind for _, kind in reversed(list_parts_in_save_order(move))}.values())
 
 
@@ -55,6 +55,7 @@ def list_undo_blockers(session: Session, move: Move) -> list[str]:
 
 
 def _describe_dependents(session: Session, move: Move) -> Iterator[str]:
+    """Yield a message for each later import, row or user action that uses the import."""
     own_keys = queries.flatten_keys(move.made) | queries.list_sealed_undone_keys(session)
     other_imports = [
         other for other in queries.list_imports(session, MoveState.SAVED) if other.id != move.id
@@ -160,7 +161,7 @@ def undo_file_import(session: Session, *, actor: Actor | None, move_id: int, par
 
 
 def _delete_rows(session: Session, actor: Actor | None, table: Table, keys: list[Any]) -> None:
-    """Delete the rows, except those that a permanent row refers to."""
+    """Delete the rows that no other table refers to, auditing those with log entries."""
     session.flush()
     session.expire_all()
     referenced_keys = {

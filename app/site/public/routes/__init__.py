@@ -30,7 +30,7 @@ pages = Blueprint("decisions", __name__, url_prefix="/beslut")
 
 _OVERVIEW = "/oversikt"
 _START_PAGE_LINES = 6  # lines on the start page
-_START_PAGE_MEETINGS = 4  # that they are taken from
+_START_PAGE_MEETINGS = 4  # Meetings that those lines are taken from
 _YEAR = "int(fixed_digits=4)"
 
 
@@ -81,7 +81,10 @@ def _list_decision_years(session: Session, today: date) -> list[int]:
 def _render_year_page(
     session: Session, today: date, candidate_years: Sequence[int], years: Sequence[int]
 ) -> ViewResponse:
-    """Render the first of the years that has decisions: in January, December's are appealable."""
+    """Render the first candidate year that has decisions, or else the last one.
+
+    In January, December's decisions can still be appealed.
+    """
     for year in candidate_years:
         minutes = public_minutes.list_published_minutes(session, today, year=year)
         awards = queries.list_awards(session, since=date(year, 1, 1), until=date(year, 12, 31))

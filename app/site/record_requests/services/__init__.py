@@ -83,6 +83,7 @@ def add_records(
 
 
 def remove_record(session: Session, *, actor: Actor, request_id: int, record_id: int) -> None:
+    """Take a record off a request and log it; refused after a written decision."""
     request = queries.get_request(session, request_id, lock=True)
     if request.decided_on:
         raise DomainError("record_request.already_decided")
@@ -95,7 +96,7 @@ def remove_record(session: Session, *, actor: Actor, request_id: int, record_id:
 
 
 def withdraw_request(session: Session, *, actor: Actor, request_id: int) -> None:
-    """Record that the requester no longer wants the answer, or the decision, that is waited for."""
+    """Record that the requester withdrew, and close the case if nothing else is pending."""
     request = queries.get_request(session, request_id, lock=True)
     if not {Step.ANSWER, Step.DECIDE} & set(request.steps):
         raise DomainError("record_request.nothing_waiting")
@@ -141,7 +142,7 @@ def register_in_case(
     dated: date | None = None,
     counterpart: str = domain.REQUESTER,
 ) -> None:
-    """Register a record with a fixed wording, and open or close the case to match the request."""
+    """Register a public record, and open or close the case to match the request."""
     register.register_record(
         session,
         actor=actor,
@@ -168,6 +169,7 @@ def sync_case_state(session: Session, actor: Actor, request: RecordRequest) -> N
 def send_email(
     session: Session, request: RecordRequest, email: Email, attached: Sequence[FileVersion]
 ) -> None:
+    """Queue an e-mail to the requester with the files and an explanation of any seal."""
     queue_rendered(
         session,
         email.with_paragraphs(sealing.explain_seal(attached)),

@@ -32,6 +32,7 @@ _HEADING = "Svar på begäran om allmän handling"
 
 
 def list_files(record: Record) -> list[FileVersion]:
+    """List a record's files that have not been erased."""
     return [link.file_version for link in record.files if not link.file_version.is_erased]
 
 
@@ -57,7 +58,7 @@ def answer_request(
     uploads: Sequence[Upload] = (),
     release_reason: str = "",
 ) -> None:
-    """Register the answer, and send it if it goes by e-mail. A request can be answered again.
+    """Register the answer and, for e-mail, screen and send it; it may be repeated.
 
     ``uploads`` are masked copies, or records that are not in the register.
     """
@@ -124,6 +125,7 @@ def answer_request(
 def _require_sendable_attachments(
     released_records: Sequence[Record], uploads: Sequence[Upload]
 ) -> None:
+    """Refuse records without files unless there are uploads, and too large a total."""
     on_paper = [record for record in released_records if not list_files(record)]
     if on_paper and not uploads:
         raise DomainError("record_request.no_file", field="file", number=on_paper[0].number)

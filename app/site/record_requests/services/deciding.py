@@ -26,6 +26,7 @@ _HEADING = "Beslut om utlämnande av allmän handling"
 
 
 def _get_refused_request(session: Session, request_id: int) -> tuple[RecordRequest, Outcome]:
+    """Lock and return a request and its outcome; raise unless something was withheld."""
     request = queries.get_request(session, request_id, lock=True)
     if request.outcome is None or not request.outcome.withholds:
         raise DomainError("record_request.nothing_withheld")
@@ -82,7 +83,7 @@ def send_decision(
     delivery: Delivery,
     email: str = "",
 ) -> None:
-    """Write a decision of the case in Word, with reasons and how to appeal, and register it."""
+    """Create the written decision in Word, register it, and e-mail it if so chosen."""
     request, _ = _get_refused_request(session, request_id)
     domain.require_email_for_delivery(delivery, email)
     decision = _get_decision(session, request, decision_key)
@@ -121,7 +122,10 @@ def receive_appeal(
     received_on: date,
     uploads: Sequence[Upload] = (),
 ) -> None:
-    """Register an appeal. Klubba does not know when the decision was received, nor judges it."""
+    """Register an appeal against the written decision, without judging if it is in time.
+
+    Klubba does not know when the requester received the decision.
+    """
     request = queries.get_request(session, request_id, lock=True)
     if request.decided_on is None:
         raise DomainError("record_request.not_decided")
@@ -161,6 +165,7 @@ def dismiss_appeal(session: Session, *, actor: Actor, request_id: int) -> None:
 
 
 def _end_appeal(session: Session, request_id: int, result: AppealResult) -> RecordRequest:
+    """Lock the request and store the result of its pending appeal; raise if it has none."""
     request = queries.get_request(session, request_id, lock=True)
     if request.appealed_on is None:
         raise DomainError("record_request.no_appeal")

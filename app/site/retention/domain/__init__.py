@@ -44,6 +44,7 @@ class DueItem(NamedTuple):
 
 
 def require_valid_term(key: Disposable, term: Term, *, today: date) -> None:
+    """Require years within the kind's limits and a decision date not in the future."""
     min_years = DISPOSABLE_KINDS[key][1].least_years
     if not min_years <= term.years <= MAX_YEARS:
         code = "retention.years_out_of_range"

@@ -58,6 +58,7 @@ def _to_item(record: Record) -> DueItem:
 
 
 def _find_erasable(session: Session, *conditions: ColumnElement[bool]) -> Iterator[DueItem]:
+    """Yield the matching records that are neither protected nor recent bookkeeping."""
     for record in _list_records(session, *conditions):
         plan = erasure.plan_record_erasure(session, record)
         if plan.protection is None and not any(map(is_recent_bookkeeping, plan.files)):
@@ -89,6 +90,7 @@ def _find_summonses(session: Session, before: date) -> Iterator[DueItem]:
 
 
 def _find_payments(session: Session, before: date) -> Iterator[DueItem]:
+    """Yield the erasable records of old, finished payment and contribution requests."""
     holders = (
         select(RecordFile.record_id)
         .join(RecordFile.file_version)
@@ -101,6 +103,7 @@ def _find_payments(session: Session, before: date) -> Iterator[DueItem]:
 
 
 def _is_case_ended_before(before: date) -> ColumnElement[bool]:
+    """Build a condition that a case is closed and has no record on or after the day."""
     active_case_ids = select(Record.case_id).where(Record.dated >= before).correlate(None)
     return (Case.state == CaseState.CLOSED) & Case.id.not_in(active_case_ids)
 
@@ -116,6 +119,7 @@ def _find_other_cases(session: Session, before: date) -> Iterator[DueItem]:
 
 
 def _find_requests(session: Session, before: date) -> Iterator[DueItem]:
+    """Yield the erasable records of old, closed requests without a written decision."""
     undecided = select(RecordRequest.case_id).where(RecordRequest.decided_on.is_(None))
     return _find_erasable(session, _is_case_ended_before(before), Case.id.in_(undecided))
 
@@ -126,12 +130,14 @@ def _is_finished_email() -> ColumnElement[bool]:
 
 
 def list_emails(session: Session, year: int) -> Sequence[OutboxMessage]:
+    """List a year's sent or failed e-mails that have not been erased."""
     start, end = _start_of_day(date(year, 1, 1)), _start_of_day(date(year + 1, 1, 1))
     in_year = (OutboxMessage.created_at >= start) & (OutboxMessage.created_at < end)
     return session.scalars(select(OutboxMessage).where(_is_finished_email(), in_year)).all()
 
 
 def _find_emails(session: Session, before: date) -> Iterator[DueItem]:
+    """Yield one item per year that has sent or failed e-mails from before the cutoff."""
     statement = select(OutboxMessage.created_at).where(
         _is_finished_email(), OutboxMessage.created_at < _start_of_day(before)
     )

@@ -50,6 +50,7 @@ def list_owned_columns(model: type[Base]) -> list[Column[Any]]:
 
 
 def _is_unreferenced(model: type[Application | Person | User]) -> Iterator[ColumnElement[bool]]:
+    """Yield conditions that only the model's owned tables refer to a row."""
     for column in list_referring_columns(model):
         if column.table.name not in _OWNED_TABLES[model]:
             yield model.id.not_in(select(column).where(column.is_not(None)).correlate(None))
@@ -64,7 +65,8 @@ def list_idle_drafts(session: Session, before: datetime) -> Sequence[Application
     statement = select(Application).where(
         Application.case_id.is_(None),
         Application.submitted_at.is_(None),
-        ~Application.on_paper,  # the office types what has come in
+        # The office enters paper applications, which are already received
+        ~Application.on_paper,
         ~Application.moved_in,
         Application.created_at < before,
         Application.id.not_in(saved),
@@ -86,6 +88,7 @@ def _has_value(answer: object) -> bool:
 
 
 def _is_draft_empty(session: Session, draft: Application, person_id: int) -> bool:
+    """Say whether a draft has no answers, files, comments or other collaborators."""
     draft_filter = {"application_id": draft.id}
     other_collaborators = (
         select(Collaborator.id).filter_by(**draft_filter).where(Collaborator.person_id != person_id)

@@ -21,7 +21,7 @@ def _find_row(session: Session, key: Disposable) -> RetentionTerm | None:
 
 
 def set_term(session: Session, *, actor: Actor, key: Disposable, term: Term) -> None:
-    """Record a decided term (rule O7). Nothing goes until a person confirms it."""
+    """Store a decided term (rule O7) and make this year's review due; erase nothing."""
     domain.require_valid_term(key, term, today=clock.today())
     if not term.decision.strip():
         raise DomainError("erasure.reference_missing", field="decision")
@@ -38,6 +38,7 @@ def set_term(session: Session, *, actor: Actor, key: Disposable, term: Term) -> 
 
 
 def remove_term(session: Session, *, actor: Actor, key: Disposable) -> None:
+    """Delete a kind's term and log it; the yearly review stops if no term is left."""
     if row := _find_row(session, key):
         session.delete(row)
         sentence = f"tog bort gallringsfristen för {DISPOSABLE_KINDS[key][0].name.lower()}"

@@ -35,7 +35,7 @@ def dispose_items(
     item_ids: Collection[int],
     credentials: Mapping[str, str],
 ) -> list[Erasure]:
-    """Erase the chosen items under their retention term (rule O7), and notify the chair."""
+    """Re-authenticate, erase the chosen due items (rule O7), and notify the chair."""
     term = queries.get_terms(session).get(key)
     if term is None:
         raise DomainError("retention.no_term")

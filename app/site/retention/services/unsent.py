@@ -28,7 +28,10 @@ _ALL_ENTRIES = 100_000
 
 
 def delete_unused_logins(session: Session) -> None:
-    """Delete idle self-registered logins that have written nothing. Run by the worker."""
+    """Delete idle self-registered logins with their person, empty drafts and log texts.
+
+    Run by the worker.
+    """
     for user, drafts in queries.list_unused_logins(session, clock.now() - _UNUSED_FOR):
         ground = Ground(GroundKind.NEVER_SENT, "")
         act = erasure_services.record_act(session, None, f"oanvänt konto nr {user.id}", ground)
@@ -49,7 +52,7 @@ def delete_unused_logins(session: Session) -> None:
 
 
 def delete_draft(session: Session, act: Erasure, draft: Application) -> None:
-    """Delete a draft with its files and its words in the log.
+    """Delete a draft, erase its files and blank its audit log entries.
 
     What the association e-mailed about it stays, as all sent e-mail does, but no longer points at
     an id that SQLite may give to another application.

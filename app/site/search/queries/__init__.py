@@ -33,7 +33,7 @@ PAGE_SIZE = 30
 _MAX_WORDS = 8
 _MAX_CALLS = 10_000  # rows of the index; far more than all public calls have
 _MIN_PREFIX_LENGTH = 3
-_FORMS = 4  # of one word that a thing seldom has more of
+_FORMS = 4  # An entry seldom has more forms than this of one word
 _FILE_RANK = 1  # below every word of other text
 
 
@@ -112,7 +112,7 @@ def search_index(
 def _mask_calls(
     session: Session, ids: Collection[int], words: Sequence[WordToken]
 ) -> dict[int, SearchDocument | None]:
-    """Mask the calls that name a secret initiative; None if only the name is a hit (rule O3)."""
+    """Mask secret initiative names in calls; None if it then stops matching (rule O3)."""
     names, masked_calls = list_secret_names(session), dict[int, SearchDocument | None]()
     for call in sources.load_documents(session, Kind.CALL, list(ids)).values():
         heading, text = mask_names(call.heading, names), mask_names(call.text, names)
@@ -203,6 +203,7 @@ def _select_best_hits(
 def _build_readable_condition(
     actor: Actor | None, bodies: tuple[int, ...], today: date, kinds: Collection[Kind] = ()
 ) -> ColumnElement[bool]:
+    """Build the condition that an entry is readable by the actor and of these kinds."""
     # As an OR, SQLite could look up all that may be read instead of checking what is found.
     branches = [
         (SearchEntry.kind == kind, sa.true() if ids is None else SearchEntry.subject_id.in_(ids))
@@ -251,6 +252,7 @@ def _list_file_ranges(
 def _contains_all(
     modes: Iterable[_MatchMode], word_params: Mapping[str, Any]
 ) -> Iterator[ColumnElement[bool]]:
+    """Yield one condition per search word: the entry or its file contains that word."""
     for place, mode in enumerate(modes):
         forms = _build_word_match(mode, place, word_params)
         ids = map(select(SearchWord.entry_id).where, forms.stretches)
@@ -268,7 +270,11 @@ def _select_best_rank(forms: _WordMatch) -> ColumnElement[int]:
 
 
 def _select_matches_newest_first(forms: _WordMatch) -> Subquery:
-    """Read the index backwards, so that few rows push another off the page; OFFSET keeps it so."""
+    """Select the entry id and rank of each match of one word, newest first.
+
+    The index is read backwards, so that few rows push another off the page; OFFSET preserves that
+    order.
+    """
     order = SearchWord.word.desc(), SearchWord.entry_id.desc()
     rows = select(SearchWord.entry_id, forms.rank.label("rank")).order_by(*order).offset(0)
     subqueries = (rows.where(index_range).subquery() for index_range in forms.stretches)

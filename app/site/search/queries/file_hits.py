@@ -66,6 +66,7 @@ def describe_files(
 
 
 def _list_records(session: Session, actor: Actor, ids: Collection[int]) -> Iterator[SearchDocument]:
+    """Yield a hit per non-voided record with one of the files, for register readers."""
     if not READ_REGISTER.allows(actor):
         return
     rows = session.execute(

@@ -60,6 +60,7 @@ def find_due_file(session: Session, state: FileState) -> int | None:
 
 
 def lock_version(session: Session, file_id: int) -> FileVersion:
+    """Get a file version under a shared lock."""
     return session.get_one(FileVersion, file_id, with_for_update={"read": True})
 
 

@@ -148,9 +148,10 @@ def _map_readable_agendas(
 
 
 def _select_readable_files(actor: Actor, bodies: tuple[int, ...]) -> Ids:
-    """Return the files of records, annexes and earlier minutes that somebody can open.
+    """Select the files of records, annexes and imported minutes that the actor may find.
 
-    What is marked anywhere is found only by the register's readers, even if a member may open it.
+    A file that is marked confidential anywhere is found only by the register's readers, even if a
+    member may open it.
     """
     annexes = (
         select(Annex.file_version_id)
@@ -296,7 +297,7 @@ def _build_meeting_condition(
 def _map_allowed_meeting_states(
     permission: Permission, actor: Actor, bodies: tuple[int, ...]
 ) -> dict[tuple[tuple[MeetingState, ...], bool | None], list[int]]:
-    """Return {(states, summoned to or None for both): bodies} of what the policy lets through."""
+    """Map (meeting states, summoned or None for both) to the bodies that are permitted."""
     bodies_by_states: dict[tuple[tuple[MeetingState, ...], bool | None], list[int]] = defaultdict(
         list
     )

@@ -151,6 +151,7 @@ def run_backfill_round() -> None:
 
 
 def _backfill_batch(session: Session, kind: Kind) -> int:
+    """Index a kind's next batch of old rows and save the progress; return its size."""
     state = session.get(SearchFilling, kind, with_for_update=True)
     if state is None:
         state = SearchFilling(kind=kind, reached=0, whole=False)
@@ -184,7 +185,7 @@ def refresh_stale() -> None:
 
 
 def _mark_stale(session: Session, paragraph_id: int) -> bool:
-    """Return False if the § has no entry to mark. This takes the lock that ``reindex`` takes."""
+    """Mark a §'s entry as stale, which locks it; return False if it has no entry."""
     values = {"paragraph_id": paragraph_id, "stale_since": clock.now()}
     return bool(session.connection().execute(_MARK_STALE, values).rowcount)
 
@@ -214,6 +215,7 @@ def _index_touched(session: Session) -> None:
 def _resolve_subject_ids(
     session: Session, kind: Kind, touched: Iterable[tuple[Any, int]]
 ) -> list[int]:
+    """Return the ids of the kind's rows that the changed (column, value) pairs affect."""
     id_column = db.get_table(sources.SOURCES[kind].table).c.id
     by_column: dict[Any, set[int]] = defaultdict(set)
     for column, value in touched:

@@ -77,7 +77,7 @@ def _count_shared(first: str, second: str) -> int:
 
 
 def remove_text(session: Session, file_id: int) -> None:
-    """Remove all that was read from a file. The worker then reads the bytes that it has now."""
+    """Remove a file from the index, so that the worker reads its current bytes again."""
     session.execute(select(SearchFile.id).filter_by(id=file_id).with_for_update())
     entry = select(SearchEntry.id).filter_by(kind=Kind.FILE, subject_id=file_id)
     session.execute(delete(SearchFileWord).where(SearchFileWord.entry_id.in_(entry)))

@@ -49,6 +49,7 @@ class _SupersededError(Exception):
 
 
 def repeat_for_a_round(step: Callable[[], bool]) -> None:
+    """Call ``step`` until it returns False or ten seconds have passed."""
     deadline = time.monotonic() + _ROUND
     while step() and time.monotonic() < deadline:
         pass
@@ -98,7 +99,7 @@ def read_next_scan() -> bool:
 
 
 def _load_content(claim: _Claim) -> bytes | None:
-    """None for a file that is missing or changed on disk; it is tried again after the lease."""
+    """Load the claimed file's bytes; None if missing or changed, to be retried later."""
     try:
         return get_storage().get(claim.sha256)
     except (OSError, ValueError):
@@ -110,6 +111,7 @@ def _load_content(claim: _Claim) -> bytes | None:
 
 
 def _claim_next(state: FileState) -> _Claim | None:
+    """Lease the next due file in a state; None if none is due or another worker won."""
     while True:
         with db.new_session(read_only=True) as session:
             file_id = queries.find_due_file(session, state)
@@ -123,6 +125,7 @@ def _claim_next(state: FileState) -> _Claim | None:
 
 
 def _claim_file(session: Session, file_id: int, state: FileState) -> _Claim | None:
+    """Lock and lease a file if it is due; give it up after too many attempts."""
     version = queries.lock_version(session, file_id)
     row = session.get(SearchFile, file_id, with_for_update=True)
     if row is None:
@@ -150,6 +153,7 @@ def _claim_file(session: Session, file_id: int, state: FileState) -> _Claim | No
 
 @contextmanager
 def _lock_for_writing(claim: _Claim) -> Iterator[tuple[Session, SearchFile]]:
+    """Lock a claimed file in a new transaction, resetting attempts; raise if superseded."""
     with db.new_transaction() as session:
         # An erasure either waits for this lock and removes the text, or has changed the checksum.
         version = queries.lock_version(session, claim.file_id)

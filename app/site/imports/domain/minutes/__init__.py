@@ -186,6 +186,7 @@ def _describe_secrecy_doubt(source: Source, parts: layout.Layout, *, is_mentione
 def _describe_range_doubt(
     source: Source, parts: layout.Layout, stated: tuple[int, int] | None
 ) -> str:
+    """Warn about missing §§, several meetings in one file or odd numbering; else ""."""
     if not parts.sections:
         reason = "Inga paragrafer hittades" if source.blocks else "Filen är en bild utan text"
         return f"{reason}. Ange 0 i båda fälten om protokollet saknar paragrafnummer."
@@ -199,6 +200,7 @@ def _describe_range_doubt(
 
 
 def _list_number_doubts(parts: layout.Layout, stated: tuple[int, int] | None) -> Iterator[str]:
+    """Yield a warning for each sign that the detected § range may be wrong."""
     first, last = parts.sections[0].number, parts.sections[-1].number
     if stated and stated != (first, last):
         yield f"Filen anger paragraferna {stated[0]}–{stated[1]}."
@@ -221,6 +223,7 @@ def _list_number_doubts(parts: layout.Layout, stated: tuple[int, int] | None) ->
 def _read_meeting(
     labelled: front.TextsByLabel, parts: layout.Layout, filename: str, context: Context
 ) -> tuple[dict[str, Any], dict[str, str]]:
+    """Return the meeting's body, date, times and place, and the doubts by field."""
     original_texts = {name: list(labelled.get(name, ())) for name in ("", "when", "where")}
     shortened_texts = {
         name: list(map(front.shorten_date_ranges, texts)) for name, texts in original_texts.items()
@@ -261,6 +264,7 @@ def _is_body_named_in(body: str, text: str) -> bool:
 
 
 def _find_body(texts: Sequence[str], context: Context) -> str:
+    """Return the first body named in the texts, preferring others to the board; else ""."""
     for text in texts:
         named_bodies = [body for body in context.bodies if _is_body_named_in(body, text)]
         words = {word.lower() for word in _BODIES.findall(text)}
@@ -336,7 +340,7 @@ def build_minutes_facts(row: ImportRow) -> EarlierFacts:
 
 
 def is_withheld(row: ImportRow) -> bool:
-    """Say whether the file is withheld from members. A scan is, unless answered no."""
+    """Say whether the file or any § is marked secret; a scan is unless answered no."""
     is_file_withheld = row["withheld"] != "nej" if row.group == "scan" else row["withheld"]
     return is_file_withheld or any(child["withheld"] for child in row.children if child.values)
 

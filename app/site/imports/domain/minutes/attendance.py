@@ -143,7 +143,7 @@ def suggest_attendees(
 def is_doubtful(
     labelled: front.TextsByLabel, outer_text: str, people: Sequence[EarlierAttendee]
 ) -> bool:
-    """Say whether the attendance lists contain non-names or have unclear columns."""
+    """Say whether the parsed attendance is unreliable: empty, misaligned or implausible."""
     lists = [labelled.get(label, ()) for label in ("members", "substitutes", "others", "absent")]
     chairs = sum(person.capacity is EarlierCapacity.CHAIR for person in people)
     return bool(

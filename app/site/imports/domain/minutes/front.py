@@ -48,7 +48,7 @@ LABEL = re.compile(
     re.IGNORECASE,
 )
 _MONTH = "jan|feb|mar|apr|maj|jun|jul|aug|sep|okt|nov|dec"
-DAY = re.compile(  # only finds what may be one; the kernel reads it
+DAY = re.compile(  # Only finds candidates; the kernel parses them
     r"(?:\b\w{3,4}dag(?:en)? )?(?:den )?(?<!\d)(?P<day>\d{4}[-./]\d\d?[-./]\d\d?"
     r"|\d\d?(?P<sign>[-.])\d\d?(?P=sign)(?:\d\d){1,2}|\d\d?/\d\d?[ /-]+(?:20)?\d\d(?![.:]\d)"
     rf"|\d\d?(?::[ae]|\.)? (?:{_MONTH})\w*\.?,? \d{{4}}|(?:20)?\d{{6}}"
@@ -145,7 +145,7 @@ def group_by_label(lines: Iterable[str]) -> TextsByLabel:
             continue
         columns = []
         while rest := rest.strip():
-            # After a name, "ordförande" is what she is; with a colon it is a label there too.
+            # After a name, "ordförande" is a role, unless a colon makes it a label.
             label = LABEL.match(rest)
             if label and (rest == line.strip() or ":" in label[0] or name not in _LISTS):
                 name, rest = label.lastgroup or "", rest[label.end() :]
@@ -211,6 +211,7 @@ def find_posting_date(text: str) -> date | None:
 
 
 def _find_date_after(word: re.Pattern[str], text: str, *, until: str) -> date | None:
+    """Find the first date shortly after ``word`` and before the pattern ``until``."""
     rests = (re.split(rf"(?i)\b(?:{until})", text[m.end() :])[0] for m in word.finditer(text))
     days = (day for rest in rests for day in DAY.finditer(clean_line(rest)))
     return next(_list_days(day[0] for day in days if day.end() <= _MAX_DATE_DISTANCE), None)
@@ -233,7 +234,7 @@ def extract_place(texts: Iterable[str]) -> str:
 
 
 def find_stray_hours(lines: Iterable[str]) -> list[str]:
-    """Find the first line with a time range, under any label."""
+    """Return the first line with a "kl" time range, as a list of at most one."""
     matches = filter(None, map(_HOURS.search, lines))
     return [match.string for match in matches if match[2] and match[0][0] in "Kk"][:1]
 

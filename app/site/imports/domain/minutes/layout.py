@@ -92,12 +92,14 @@ class Layout(NamedTuple):
 
 
 class _Start(NamedTuple):
+    # The index of the block where the § starts.
     place: int
     number: int
     rest: str
 
 
 def split_minutes(source: Source) -> Layout:
+    """Split minutes into front page, §§, signatures, annexes and page margins."""
     blocks, margins = _strip_headers_and_footers(list(_flatten_layout_tables(source.blocks)))
     candidates = _find_candidates(blocks, source)
     starts = _pick_series(candidates, blocks)
@@ -142,7 +144,10 @@ def split_minutes(source: Source) -> Layout:
 
 
 def _find_candidates(blocks: Sequence[Block], source: Source) -> list[_Start]:
-    """Find the lines that begin like §§, or else numbered items, whose annex may still have §§."""
+    """Find the possible § starts; use numbered headings if §§ occur only in an annex.
+
+    Numbered headings are also used when there are no §§ at all.
+    """
     starts = _skip_table_of_contents(_find_paragraph_starts(blocks), blocks)
     first = next((n for n, start in enumerate(starts) if _is_emphasised(blocks[start.place])), 0)
     is_cited = first and {s.number for s in starts[:first]} <= {s.number for s in starts[first:]}
@@ -156,12 +161,12 @@ def _find_candidates(blocks: Sequence[Block], source: Source) -> list[_Start]:
 
 
 def _count_endings(blocks: Sequence[Block]) -> int:
-    """Count the two signs that minutes have ended: signatures, and the title of an annex."""
+    """Count how many of two end markers occur (0–2): signatures and an annex title."""
     return sum(any(map(sign.match, map(_get_first_line, blocks))) for sign in (_SIGNATURES, _ANNEX))
 
 
 def ends_with_signature(section: Section) -> bool:
-    """Say whether a § ends as minutes do before an annex: with a signature, and then a title."""
+    """Say whether a § has a signature followed by a title, as if an annex begins."""
     has_signature = False
     for block in section.blocks[1:]:
         if _SIGNATURES.match(_get_first_line(block).rpartition(", ")[2]) or _SIGNATURES.match(
@@ -409,6 +414,7 @@ def _continues_front_page_line(
 
 
 def _continues_paragraph(above: Sequence[SourceParagraph], following: SourceParagraph) -> bool:
+    """Say whether a line is only a wrapped continuation of the line above."""
     line = above[-1]
     if (
         _starts_new_paragraph(following.text)

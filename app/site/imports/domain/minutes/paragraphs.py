@@ -75,14 +75,20 @@ class _Passage:
     is_labelled: bool = False
 
     def accepts_line(self, text: str) -> bool:
-        """Say whether a line belongs here; a decision in marked clauses ends at an unmarked one."""
+        """Say whether a line continues this passage; only a decision can refuse one.
+
+        A decision ends at an appeal notice, or at an unmarked line after marked clauses.
+        """
         has_ended = self.items and _is_marked(self.items[-1]) and not _is_marked(text)
         return self.kind != "decision" or not (has_ended or _OF_APPEAL.match(text))
 
 
 @dataclass(slots=True)
 class Suggestion:
-    """``clauses`` are whole lines, with their "att". ``doubt`` is about them."""
+    """The parts parsed from one §.
+
+    ``clauses`` are whole lines, with their "att", and ``doubt`` is a warning about them.
+    """
 
     number: int
     heading: str = ""
@@ -144,6 +150,7 @@ def suggest_paragraph(section: Section, body: str, own_name: str) -> Suggestion:
 
 
 def _describe_doubt(paragraph: Suggestion, passages: Sequence[_Passage], body: str) -> str:
+    """Warn if a §'s decision is missing, ambiguous or hard to delimit; else return ""."""
     places = [n for n, passage in enumerate(passages) if passage.kind == "decision"]
     text = "\n".join(line for p in passages if p.kind in {"text", "aside"} for line in p.lines)
     body_acts = re.search(rf"(?m)(?:^|\. ){re.escape(body)} ", text)
@@ -170,6 +177,7 @@ def _describe_doubt(paragraph: Suggestion, passages: Sequence[_Passage], body: s
 
 
 def _add_line(passages: list[_Passage], text: str, body: str, *, bold: bool) -> None:
+    """Add a line to the last passage, or start a new passage if the line opens one."""
     last, rest = passages[-1], text
     is_fresh = not last.items  # only a label has come so far
     if match := _DISPATCH_PATTERN.match(text):
@@ -230,7 +238,10 @@ def _split_sentences(text: str) -> list[str]:
 
 
 def _extract_case_number(paragraph: Suggestion, text: str) -> str:
-    """Move the case's number out of the heading, or of a line of its own."""
+    """Store a case number found in the text on ``paragraph``; return the remaining text.
+
+    It is taken from the heading or from a line of its own.
+    """
     match = _DNR.fullmatch(text)
     if not paragraph.heading:
         match = _DNR.search(text) or _BARE_NUMBER.search(text)
@@ -247,6 +258,7 @@ def list_rows(table: SourceTable) -> list[list[str]]:
 
 
 def _is_marked(text: str) -> bool:
+    """Say whether a line starts with "att", a bullet or a list number."""
     return bool(ATT.match(text) or BULLET.match(text) or LIST_NUMBER_PATTERN.match(text))
 
 
@@ -271,6 +283,7 @@ def convert_tabbed_lines(blocks: Sequence[Block]) -> Iterator[Block]:
 
 
 def _count_columns(block: Block) -> int:
+    """Count a line's tab-separated parts; 0 for a table, list item or labelled line."""
     if isinstance(block, SourceTable):
         return 0
     marks = (ATT, BULLET, LIST_NUMBER_PATTERN, _DISPATCH_PATTERN, _DNR, BACKGROUND_LABEL_PATTERN)
