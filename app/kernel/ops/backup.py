@@ -224,7 +224,7 @@ def _write_backup(
     """Write the database snapshot, files, keys, templates and manifest to a folder."""
     taken_at = clock.now().isoformat()
     with backup_database.snapshot(engine, folder) as (connection, database_name):
-        row_counts, seal = backup_database.count_rows(connection), _seal(connection)
+        row_counts, seal = backup_database.count_rows(connection), _read_newest_seal(connection)
         revision = schema.current_revision(connection)
         filenames = find_referenced_files(connection)
         erased = _find_released_files(connection).difference(filenames)
@@ -286,7 +286,7 @@ def _format_missing_files(files: list[tuple[str, str]]) -> str:
     )
 
 
-def _seal(connection: Connection) -> str:
+def _read_newest_seal(connection: Connection) -> str:
     """Return the SHA-256 of the newest audit seal, or ""."""
     table = Base.metadata.tables["audit_seal"]
     newest = select(table.c.sha256).order_by(table.c.id.desc()).limit(1)

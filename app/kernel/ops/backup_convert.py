@@ -42,7 +42,7 @@ def copy_rows(source: Engine, target: Engine) -> dict[str, Fingerprint]:
         _reject_unknown_tables(reader)
         with target.begin() as writer, _constraints_suspended(writer):
             for table in Base.metadata.sorted_tables:
-                _copy(reader, writer, table)
+                _copy_table(reader, writer, table)
             _reset_sequences(writer)
     # Read the source again, to detect writes made during the copy.
     before, after = fingerprint_tables(source), fingerprint_tables(target)
@@ -88,7 +88,7 @@ def _read_raw_rows(connection: Connection, table: Table) -> Iterator[tuple[Any, 
         yield tuple(normalize_value(value) for value in row)
 
 
-def _copy(reader: Connection, writer: Connection, table: Table) -> None:
+def _copy_table(reader: Connection, writer: Connection, table: Table) -> None:
     """Copy one table's raw rows from the reader's database to the writer's."""
     quote = writer.dialect.identifier_preparer
     columns = ", ".join(quote.format_column(column) for column in table.columns)

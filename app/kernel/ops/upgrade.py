@@ -55,7 +55,10 @@ def upgrade_database(engine: Engine, revision: str, report: Callable[[str], None
         return
     if before:
         if file := db.sqlite_path(engine):
-            report(f"En kopia av databasen före uppgraderingen finns i {_copy(engine, file)}")
+            report(
+                "En kopia av databasen före uppgraderingen finns i "
+                f"{_copy_sqlite_file(engine, file)}"
+            )
         else:
             report(_POSTGRESQL_ADVICE)
     _migrate(engine, revision)
@@ -99,7 +102,7 @@ def _has_pending_migrations(current: str, target: str) -> bool:
         ) from None
 
 
-def _copy(engine: Engine, file: Path) -> Path:
+def _copy_sqlite_file(engine: Engine, file: Path) -> Path:
     """Copy the database, with what is still in its WAL, to one new file beside it."""
     # A directory, so that the journal of a failed or killed copy is removed together with it.
     partial = file.with_name(f".{file.name}.partial")

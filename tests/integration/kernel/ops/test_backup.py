@@ -106,7 +106,7 @@ def test_a_killed_backup_leaves_no_half_one_and_the_next_clears_up(app_with_file
 
 
 def test_a_failing_backup_cleans_up(app_with_files, tmp_path, monkeypatch):
-    monkeypatch.setattr(backup, "_seal", lambda _connection: 1 / 0)
+    monkeypatch.setattr(backup, "_read_newest_seal", lambda _connection: 1 / 0)
     with app_with_files.app_context(), pytest.raises(ZeroDivisionError):
         backup.create_backup(
             db.engine(), app_with_files.extensions["settings"].storage_dir, tmp_path / "kopia"

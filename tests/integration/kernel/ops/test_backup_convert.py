@@ -77,7 +77,7 @@ def test_db_copy_transfers_all_rows_and_leaves_a_working_database(stamped_app, t
 def test_what_is_written_meanwhile_is_noticed_and_it_can_be_done_again(
     stamped_app, target_app, monkeypatch
 ):
-    copied = backup_convert._copy
+    copied = backup_convert._copy_table
 
     def slowly(reading, writing, table):
         copied(reading, writing, table)
@@ -87,7 +87,7 @@ def test_what_is_written_meanwhile_is_noticed_and_it_can_be_done_again(
                 session.commit()
 
     with monkeypatch.context() as busy:
-        busy.setattr(backup_convert, "_copy", slowly)
+        busy.setattr(backup_convert, "_copy_table", slowly)
         refused = run(stamped_app, "db", "copy", get_database_url(target_app))
     assert refused.exit_code == 1
     assert "Databaserna är inte lika: " in refused.output
