@@ -48,7 +48,7 @@ _PDF_URL = "/pdf/<int:export_id>"
 _EXPIRY_WARNING = timedelta(days=60)
 
 
-def _load_export(export_id: int) -> PdfExport:
+def _get_export_or_404(export_id: int) -> PdfExport:
     """Load an export for the office or a reader of its document; others get 404."""
     session = db.session()
     export = queries.get_export(session, export_id)
@@ -64,7 +64,7 @@ def _load_export(export_id: int) -> PdfExport:
 @requires(VIEW_EXPORT)
 def pdf(export_id: int) -> ViewResponse:
     """Show the export's progress, with a link to the PDF when it is done."""
-    export = _load_export(export_id)
+    export = _get_export_or_404(export_id)
     return render_template(
         "documents/sealing/pdf.html",
         export=export,
@@ -79,7 +79,7 @@ def pdf(export_id: int) -> ViewResponse:
 @requires(RETRY_EXPORT)
 def again(export_id: int) -> ViewResponse:
     """Requeue a failed export. In any other state, just redirect to its progress page."""
-    export = _load_export(export_id)
+    export = _get_export_or_404(export_id)
     authorize(RETRY_EXPORT, export)
     with suppress(DomainError), db.transaction() as session:  # another user may have been first
         services.retry_export(session, actor=require_actor(), export=export)
