@@ -48,7 +48,14 @@ def pair_successors(outgoing: Sequence[S], coming: Sequence[S]) -> list[tuple[S 
     """Pair each seat with the one that is already entered to follow it; either may be missing."""
     unpaired, pairs = list(coming), []
     for seat in outgoing:
-        successor = next((other for other in unpaired if _place(other) == _place(seat)), None)
+        successor = next(
+            (
+                other
+                for other in unpaired
+                if _get_member_and_role(other) == _get_member_and_role(seat)
+            ),
+            None,
+        )
         if successor is not None:
             unpaired.remove(successor)
         pairs.append((seat, successor))
@@ -57,12 +64,12 @@ def pair_successors(outgoing: Sequence[S], coming: Sequence[S]) -> list[tuple[S 
 
 def list_vacancies(member_ids: Iterable[int], seats: Iterable[SeatFacts]) -> list[tuple[int, Role]]:
     """Return the member and role of each place that rule F9 asks for and none of the seats has."""
-    filled = {_place(seat) for seat in seats}
+    filled = {_get_member_and_role(seat) for seat in seats}
     places = ((member, role) for member in member_ids for role in (Role.REGULAR, Role.SUBSTITUTE))
     return [place for place in places if place not in filled]
 
 
-def _place(seat: SeatFacts) -> tuple[int | None, Role]:
+def _get_member_and_role(seat: SeatFacts) -> tuple[int | None, Role]:
     """Return a seat's member and role, counting the chairs as regular members."""
     role = Role.SUBSTITUTE if seat.role is Role.SUBSTITUTE else Role.REGULAR
     return seat.member_organisation_id, role
