@@ -169,7 +169,7 @@ def report_commission(
     commission = queries.lock_commission(session, commission_id)
     session.refresh(commission)
     row = queries.get_commission(session, commission_id)
-    _check_report(row, text, reported_on, register=register)
+    _require_valid_report(row, text, reported_on, register=register)
     commission.reported_on, commission.report = reported_on, text.strip()
     commission.reported_by = actor.name
     if register and row.case_id is not None:
@@ -182,7 +182,9 @@ def report_commission(
     return commission
 
 
-def _check_report(row: CommissionRow, text: str, reported_on: date, *, register: bool) -> None:
+def _require_valid_report(
+    row: CommissionRow, text: str, reported_on: date, *, register: bool
+) -> None:
     """Require an attested, unreported commission, a text, a valid date and any case."""
     if not row.stands:
         raise DomainError("commission.waits")

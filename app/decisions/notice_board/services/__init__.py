@@ -68,7 +68,7 @@ def announce_minutes(session: Session, actor: Actor | None, minutes: AttestedMin
     whoever it was that signed last. A § attested at once has a notice of its own, which does not
     take the meeting further (rule IMM).
     """
-    _require_member_notices(session, minutes)
+    _store_required_notices(session, minutes)
     for board in queries.list_missing_boards(session, minutes.meeting_id, minutes.paragraph_id):
         if board.digital:
             _post_with_proof(session, None, minutes, board, clock.today())
@@ -77,7 +77,7 @@ def announce_minutes(session: Session, actor: Actor | None, minutes: AttestedMin
     _advance_if_fully_posted(session, actor, minutes)
 
 
-def _require_member_notices(session: Session, minutes: AttestedMinutes) -> None:
+def _store_required_notices(session: Session, minutes: AttestedMinutes) -> None:
     """Store which members have to announce the minutes, unless announcing has begun (rule F7)."""
     if queries.is_announced(session, minutes.version_id):
         return
@@ -193,7 +193,7 @@ def register_postings(
     """
     agenda_queries.lock_meeting(session, meeting_id)
     minutes = get_attested_minutes(session, meeting_id, paragraph_id)
-    _require_member_notices(session, minutes)  # minutes that were attested elsewhere
+    _store_required_notices(session, minutes)  # minutes that were attested elsewhere
     postings = []
     for board_id in board_ids:
         board = _get_active_board(session, board_id)
