@@ -20,7 +20,9 @@ class InvitationState(StrEnum):
     WITHDRAWN = "withdrawn"
 
 
-def check_limits(*, waiting: int, by_login: int, by_everybody: int, is_office: bool) -> None:
+def require_within_limits(
+    *, waiting: int, by_login: int, by_everybody: int, is_office: bool
+) -> None:
     """Refuse another invitation when a limit is reached; the office has no daily limit.
 
     Strangers must not be able to use up the office's share.

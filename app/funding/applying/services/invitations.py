@@ -43,7 +43,7 @@ def invite(
     """
     application = application_queries.get_application_for_update(session, application_id)
     email = normalize_email(colleague.email)
-    _check_new_invitation(session, actor, application_id, email)
+    _validate_new_invitation(session, actor, application_id, email)
     token = secrets.token_urlsafe(_TOKEN_BYTES)
     invitation = ColleagueInvitation(
         application_id=application_id,
@@ -65,7 +65,9 @@ def invite(
     return invitation
 
 
-def _check_new_invitation(session: Session, actor: Actor, application_id: int, email: str) -> None:
+def _validate_new_invitation(
+    session: Session, actor: Actor, application_id: int, email: str
+) -> None:
     """Refuse an empty, collaborating or already invited address, or a reached limit."""
     if not email:
         raise DomainError("application.collaborator_email_missing", field="email")
@@ -78,7 +80,7 @@ def _check_new_invitation(session: Session, actor: Actor, application_id: int, e
     if email in waiting:
         raise DomainError("invitation.already_waiting", field="email")
     inviters = queries.list_recent_inviters(session)
-    rules.check_limits(
+    rules.require_within_limits(
         waiting=len(waiting),
         by_login=inviters.count(actor.person_id),
         by_everybody=len(inviters),
