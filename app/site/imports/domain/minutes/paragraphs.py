@@ -79,7 +79,7 @@ class _Passage:
 
         A decision ends at an appeal notice, or at an unmarked line after marked clauses.
         """
-        has_ended = self.items and _is_marked(self.items[-1]) and not _is_marked(text)
+        has_ended = self.items and _is_list_item(self.items[-1]) and not _is_list_item(text)
         return self.kind != "decision" or not (has_ended or _OF_APPEAL.match(text))
 
 
@@ -167,7 +167,7 @@ def _describe_doubt(paragraph: Suggestion, passages: Sequence[_Passage], body: s
         )
     above, decision, *below = passages[places[0] - 1 :]
     is_quoted = above.kind == "aside" or (above.is_labelled and not above.lines)
-    is_listed = all(map(_is_marked, decision.items)) or all(map(ATT.match, paragraph.clauses))
+    is_listed = all(map(_is_list_item, decision.items)) or all(map(ATT.match, paragraph.clauses))
     is_prose = decision.items[1:] and not is_listed
     has_more_text = any(passage.kind == "text" and not passage.is_labelled for passage in below)
     is_unclear = (
@@ -257,7 +257,7 @@ def list_rows(table: SourceTable) -> list[list[str]]:
     return [[line.at(n).text for n in columns] for line in table.lines]
 
 
-def _is_marked(text: str) -> bool:
+def _is_list_item(text: str) -> bool:
     """Say whether a line starts with "att", a bullet or a list number."""
     return bool(ATT.match(text) or BULLET.match(text) or LIST_NUMBER_PATTERN.match(text))
 
