@@ -94,7 +94,9 @@ def main() -> None:
     parser = argparse.ArgumentParser()
     parser.add_argument("target", nargs="?", choices=("readme", "handbook"), default="readme")
     take = (
-        _take_handbook_pictures if parser.parse_args().target == "handbook" else _take_screenshots
+        _take_handbook_pictures
+        if parser.parse_args().target == "handbook"
+        else _take_readme_screenshots
     )
     with (
         tempfile.TemporaryDirectory() as folder,
@@ -154,7 +156,7 @@ def _open_page(chromium: Browser, address: str, login: str, width: int, height: 
     return page
 
 
-def _take_screenshots(chromium: Browser, base_url: str) -> None:
+def _take_readme_screenshots(chromium: Browser, base_url: str) -> None:
     FOLDER.mkdir(parents=True, exist_ok=True)
     for name, login_key, page_path in PICTURES:
         page = _open_page(chromium, base_url, login_key, WIDTH, HEIGHT)
