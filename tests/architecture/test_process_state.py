@@ -13,9 +13,11 @@ CONTAINERS |= {"WeakKeyDictionary", "WeakValueDictionary"}
 
 SHARED = {
     "made from the program alone: statements, schemas, registrations, class defaults": """
-        association/organisation/queries:_board association/register/routes:_tabs
+        association/organisation/queries:_select_board
+        association/register/routes:_build_tab_conditions
         association/organisation/services/features:unless_hidden kernel/jobs/worker:throttle
-        decisions/notice_board/queries:_appeal_facts decisions/notice_board/queries:_still_up
+        decisions/notice_board/queries:_select_appeal_facts
+        decisions/notice_board/queries:_select_active_postings
         documents/files/services/rendering:_renderers documents/word/ooxml:_compile_xpath
         funding/agreements/forms:granted site/search/queries/sources:parts
         kernel/database/append_only:SEALED_TABLES kernel/database/append_only:ERASABLE_COLUMNS
@@ -24,29 +26,31 @@ SHARED = {
         kernel/database/exchange/transfer:_unique_keys kernel/health/conditions:_component_names
         kernel/database/s3_storage:_get_api_loader kernel/mail/templating:_environment
         site/handbook/queries:load_chapter site/handbook/queries:load_search_index
-        kernel/text/lemmas:_dictionary site/archive/documents:_environment
-        site/archive/services/__init__:_grammar site/imports/queries:_models
-        site/personal_data/queries:named_by site/personal_data/queries:way
+        kernel/text/lemmas:_dictionary site/archive/documents:_get_jinja_environment
+        site/archive/services/__init__:_load_schema site/imports/queries:_map_models_by_table
+        site/personal_data/queries:find_naming_table site/personal_data/queries:find_join_path
     """,
     "a pure function: the result follows from the arguments": """
-        association/register/domain/__init__:read_others_number kernel/core/days:_holidays_in
+        association/register/domain/__init__:parse_foreign_number kernel/core/days:_holidays_in
         documents/letterhead/__init__:apply_branding documents/pdf/libreoffice:_cached_preview
         documents/word/prose:merge_run_props documents/word/renderer:_compile_template
-        funding/applications/domain/tailoring:sections funding/applications/forms/section:_class_of
-        kernel/ops/startup:_find_misspelt kernel/text/lemmas:_word_forms
-        kernel/text/lemmas:_last_part_forms kernel/text/lemmas:_is_first_part
-        kernel/text/number_formats:_parse_format kernel/text/swedish:format_day
-        kernel/text/word_styles:_qualify reporting/goals/domain/scb:_labels
-        site/imports/domain/heads:_bare site/search/queries/readable:_allowed
+        funding/applications/domain/tailoring:list_sections
+        funding/applications/forms/section:_get_cached_form_class kernel/ops/startup:_find_misspelt
+        kernel/text/lemmas:_word_forms kernel/text/lemmas:_last_part_forms
+        kernel/text/lemmas:_is_first_part kernel/text/number_formats:_parse_format
+        kernel/text/swedish:format_day kernel/text/word_styles:_qualify
+        reporting/goals/domain/scb:_parse_labels site/imports/domain/heads:_normalize_column_name
+        site/search/queries/readable:_map_allowed_meeting_states
         site/search/services/__init__:_tokenize_line
     """,
     "keyed by the SHA-256 of a file that the association's own rows name": """
-        meetings/reader/routes:_sizes meetings/reader/routes:_picture
+        meetings/reader/routes:_load_page_sizes meetings/reader/routes:_render_page_image
     """,
     "keyed by the association's secret, or by a path in its settings": """
-        association/accounts/routes/__init__:_signer kernel/database/encryption:get_fernet
-        kernel/http/authz:_signed_csrf_token documents/sealing/services/keys:_parse_key_file
-        meetings/signing/services/ways:_from_file
+        association/accounts/routes/__init__:_get_cookie_serializer
+        kernel/database/encryption:get_fernet kernel/http/authz:_signed_csrf_token
+        documents/sealing/services/keys:_parse_key_file
+        meetings/signing/services/ways:_load_options_file
     """,
     "set for the whole process, never in an association's file": "kernel/core/clock:_source",
 }

@@ -212,3 +212,11 @@ def post_at_members(session: Session, world: World, meeting: Meeting) -> None:
             posted_on=clock.today(),
         )
     session.flush()
+
+
+STAGES = (
+    create_summoned_meeting,
+    create_closed_meeting,
+    create_frozen_minutes,
+    create_attested_minutes,
+)

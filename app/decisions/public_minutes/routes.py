@@ -140,7 +140,7 @@ def _render_search_results(query: str) -> ViewResponse:
     hits = queries.search_paragraphs(db.session(), query, clock.today())
     return render_template(
         _SEARCH_PAGE,
-        search_words=query,
+        query=query,
         hits=hits[: queries.MOST_HITS],
         more=len(hits) > queries.MOST_HITS,
         marked=[

@@ -1,6 +1,6 @@
 """The handbook's pages. They are public, since applicants need them before they have an account."""
 
-from flask import Blueprint, Response, abort, render_template, request, send_from_directory
+from flask import Blueprint, Response, abort, render_template, request
 
 from app.kernel.http.authz import PUBLIC, requires
 from app.kernel.http.web import ViewResponse
@@ -32,4 +32,10 @@ def chapter(name: str) -> ViewResponse:
 @pages.get("/bilder/<name>.webp")
 @requires(PUBLIC)
 def picture(name: str) -> Response:
-    return send_from_directory(queries.PICTURE_FOLDER, f"{name}.webp", mimetype="image/webp")
+    paths = {path.stem: path for path in queries.PICTURE_FOLDER.glob("*.webp")}
+    if name not in paths:
+        abort(404)
+    response = Response(paths[name].read_bytes(), mimetype="image/webp")
+    response.add_etag()
+    response.make_conditional(request)
+    return response

@@ -122,12 +122,14 @@ def test_members_are_not_reminded_of_the_offices_duties(app, db_session, world, 
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("stage", ["summoned", "drafted", "frozen", "attested"])
+@pytest.mark.parametrize("create_meeting", cycle.STAGES)
 def test_the_workspace_keeps_within_its_statements_through_the_meetings_life(
-    office, db_session, world, counting, stage
+    office, db_session, world, counting, create_meeting
 ):
-    getattr(cycle, stage)(db_session, world)
+    create_meeting(db_session, world)
 
     executed = record_statements(office, counting, f"/sammantraden/{cycle.HELD}")
 
-    assert len(executed) <= (ATTESTED if stage == "attested" else WORKSPACE), "\n\n".join(executed)
+    assert len(executed) <= (ATTESTED if create_meeting is cycle.STAGES[-1] else WORKSPACE), (
+        "\n\n".join(executed)
+    )

@@ -26,9 +26,9 @@ def list_tabs(page):
     ]
 
 
-@pytest.mark.parametrize("stage", ["summoned", "drafted", "frozen", "attested"])
-def test_every_tab_opens_at_every_stage(as_user, world, db_session, stage):
-    getattr(cycle, stage)(db_session, world)
+@pytest.mark.parametrize("create_meeting", cycle.STAGES)
+def test_every_tab_opens_at_every_stage(as_user, world, db_session, create_meeting):
+    create_meeting(db_session, world)
 
     for role_name in ("director", "chair", "auditor"):
         reader = as_user(getattr(world, role_name))

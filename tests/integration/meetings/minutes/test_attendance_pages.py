@@ -54,7 +54,7 @@ def test_an_older_roster_page_does_not_undo_a_newer_save(
     last = [name for name in form if name.endswith("-present")][-1]
     client.post(PAGE, data={name: value for name, value in form.items() if name != last})
     saved = opened.facts
-    assert "står kvar: ”Närvaro”." in client.post(PAGE, data=form, follow_redirects=True).words
+    assert "finns kvar: ”Närvaro”." in client.post(PAGE, data=form, follow_redirects=True).words
     assert opened.facts == saved
     first = next(name for name in form if name.endswith("-present") and name != "people-0-present")
     client.post(PAGE, data={name: value for name, value in form.items() if name != first})

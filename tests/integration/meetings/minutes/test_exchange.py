@@ -37,11 +37,11 @@ def round_trip(app, session, database, day: date = HELD) -> tuple[bytes, bytes]:
     return first, exchange.export_meeting(session, day)
 
 
-@pytest.mark.parametrize("stage", ["summoned", "drafted", "frozen", "attested"])
+@pytest.mark.parametrize("create_meeting", cycle.STAGES)
 def test_meeting_survives_export_and_import_byte_for_byte(
-    app, db_session, shared_database, world, stage: str
+    app, db_session, shared_database, world, create_meeting
 ):
-    getattr(cycle, stage)(db_session, world)
+    create_meeting(db_session, world)
 
     first, second = round_trip(app, db_session, shared_database)
 

@@ -152,7 +152,7 @@ def test_wrong_finding_can_be_undone(chair, opened, kind):
         add_motion(opened, kind)
     press(chair, "no" if kind else "yes")
 
-    assert "Säg" in press(chair, "undo").words
+    assert "Ångrat. Läs förslaget" in press(chair, "undo").words
     paragraph = opened.facts.at(6)
     assert (paragraph.clauses, paragraph.outcome) == (paragraph.proposal, Outcome.NONE)
     assert not paragraph.deliberation.propositions

@@ -27,7 +27,7 @@ def dump_database(session):
     tables = MetaData()
     tables.reflect(session.connection())
     return {
-        name: sorted((dict(row._draw_dict) for row in session.execute(select(table))), key=repr)
+        name: sorted((dict(row._mapping) for row in session.execute(select(table))), key=repr)
         for name, table in tables.tables.items()
     }
 

@@ -60,7 +60,7 @@ def test_every_writer_of_a_text_file_has_a_test_here():
     writers = {
         path.relative_to(root).as_posix()
         for path in root.rglob("*.py")
-        if any(call in path.read_text() for call in ("keep_text(", 'kind="meddelande"'))
+        if any(call in path.read_text() for call in ("store_text_file(", 'kind="meddelande"'))
     }
     assert writers == {
         "finance/budget/services/consulting.py",
