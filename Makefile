@@ -31,7 +31,7 @@ sure: sure-static  ## Run the static checks, then all tests on both databases wi
 	@sh scripts/system_packages.sh
 	$(PYTEST) --databases both --cov --cov-report=json:.coverage.json --cov-report=
 	$(BIN)/python scripts/coverage_gate.py .coverage.json
-	MACHINE_RUNS=30 $(BIN)/pytest tests/integration/decisions/matters/test_machine.py -k every_action
+	MACHINE_RUNS=30 $(BIN)/pytest tests/integration/decisions/matters/test_machine.py -k every_action -o faulthandler_timeout=0
 
 sure-static: lint types  ## Run the static checks only
 

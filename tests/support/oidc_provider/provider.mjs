@@ -1,7 +1,7 @@
 // Three OpenID providers on one port of 127.0.0.1: an e-ID broker with the Swedish Signature
 // Extension, one without it, and one whose tokens have Entra's shape. The argument is JSON with
 // the client's public key, its secret and the tenant's id. It ends when its input is closed.
-import { generateKeyPairSync } from "node:crypto";
+import { createPrivateKey, createPublicKey, generateKeyPairSync } from "node:crypto";
 import http from "node:http";
 import { text } from "node:stream/consumers";
 import { SignJWT, UnsecuredJWT, decodeJwt } from "jose";
@@ -10,8 +10,15 @@ import Provider, { interactionPolicy } from "oidc-provider";
 const { clientKey, secret, tenant } = JSON.parse(process.argv.at(-1));
 const SE = "https://id.oidc.se/";
 const LOA3 = "http://id.elegnamnden.se/loa/1.0/loa3";
-const rsa = () => generateKeyPairSync("rsa", { modulusLength: 2048 });
-const keys = { first: rsa(), next: rsa() };
+
+// Read back from PEM: Node 20 deadlocks if it collects garbage while it exports a generated key.
+function createKeyPair() {
+  const privateKeyEncoding = { type: "pkcs8", format: "pem" };
+  const pem = generateKeyPairSync("rsa", { modulusLength: 2048, privateKeyEncoding }).privateKey;
+  return { privateKey: createPrivateKey(pem), publicKey: createPublicKey(pem) };
+}
+
+const keys = { first: createKeyPair(), next: createKeyPair() };
 const jwk = (kid, part) => ({ ...keys[kid][part].export({ format: "jwk" }), kid });
 
 // What the test has set: the time, who is at the keyboard, and what is wrong with the token.
