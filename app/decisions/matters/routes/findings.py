@@ -69,7 +69,7 @@ def review(key: str) -> ViewResponse:
         return flash_and_redirect("Anmärkningen finns inte längre.", "findings.index")
     first, open_rows = rows[0], [row for row in rows if not row.closed_at]
     form = CloseFindingsForm()
-    if form.run_on_submit(audit.close_findings, key=key, displayed_keys=form.shown.data or ""):
+    if form.run_on_submit(audit.close_findings, key=key):
         return flash_and_redirect("Kontrollen av beslutet är avslutad.", "findings.index")
     form.shown.data = " ".join(row.key for row in open_rows)
     matter = find_matter(session, first.case_id)

@@ -154,7 +154,7 @@ def run_check_if_due() -> None:
 
 
 def close_findings(
-    session: Session, *, actor: Actor, key: str, displayed_keys: str, note: str
+    session: Session, *, actor: Actor, key: str, shown: str, note: str
 ) -> None:
     """Close a §'s open findings with a note, if they are exactly the keys in ``shown``.
 
@@ -164,7 +164,7 @@ def close_findings(
     if not note.strip():
         raise DomainError("matter.no_note", field="note")
     rows = [row for row in queries.list_related(session, key, locked=True) if not row.closed_at]
-    if not rows or {row.key for row in rows} != set(displayed_keys.split()):
+    if not rows or {row.key for row in rows} != set(shown.split()):
         raise DomainError("matter.findings_changed")
     for row in rows:
         row.closed_at, row.closed_by, row.note = clock.now(), actor.name, note.strip()
