@@ -113,4 +113,4 @@ def test_task_runs_after_a_change_and_then_backs_off():
             starts.append(now)
             task.started_at = now
 
-    assert starts == [1, 61, 366, 966, 1566, 2166, 2501, 2561, 2866]
+    assert starts == [1, 61, 366, 1266, 2166, 2501, 2561, 2866]
