@@ -113,7 +113,7 @@ def _build_task(pending: DelegatedDecision, day: date | None) -> Task:
         text=f"Anmäl {pending.label}, {pending.heading}",
         href=url_for("meetings.agenda", day=day, _anchor="att-ta-upp") if day else decision_url,
         due=day,
-        rule="anmäls vid nästa sammanträde",
+        rule="nästa sammanträde",
     )
 
 

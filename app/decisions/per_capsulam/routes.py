@@ -365,7 +365,7 @@ def _build_notification_task(question: PerCapsulamDecision) -> Task:
     return Task(
         text=f"Anmäl {question.label}, {question.heading}",
         href=url_for("per_capsulam.decision", decision_id=question.id),
-        rule="anmäls vid nästa sammanträde",
+        rule="nästa sammanträde",
     )
 
 

@@ -200,7 +200,7 @@ def list_post_decision_tasks(session: Session, actor: Actor, _today: date) -> li
             Task(
                 text=f"Skriv överenskommelsen om {row.name}",
                 href=url_for("applications.agreement", application_id=row.application_id),
-                rule="beslutet kan inte genomföras innan",
+                rule="verkställer beslutet",
             )
             for row in after_decision.list_awaiting_agreement(session)
         ),

@@ -509,7 +509,7 @@ def _build_comments_task(commented: queries.Commented) -> Task:
     return Task(
         f"Läs {count_text} till protokollet från den {ui.long_date(commented.held_on)}",
         href,
-        rule="Markera som avslutad när det är gjort",
+        rule="avsluta sedan",
     )
 
 
