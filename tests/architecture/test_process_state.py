@@ -39,7 +39,7 @@ SHARED = {
         kernel/text/lemmas:_word_forms kernel/text/lemmas:_last_part_forms
         kernel/text/lemmas:_is_first_part kernel/text/number_formats:_parse_format
         kernel/text/swedish:format_day kernel/text/word_styles:_qualify
-        reporting/goals/domain/scb:_parse_labels site/imports/domain/heads:_normalize_column_name
+        reporting/goals/domain/scb:_parse_labels site/imports/domain/headers:_normalize_column_name
         site/search/queries/readable:_map_allowed_meeting_states
         site/search/services/__init__:_tokenize_line
     """,
@@ -50,7 +50,7 @@ SHARED = {
         association/accounts/routes/__init__:_get_cookie_serializer
         kernel/database/encryption:get_fernet kernel/http/authz:_signed_csrf_token
         documents/sealing/services/keys:_parse_key_file
-        meetings/signing/services/ways:_load_options_file
+        meetings/signing/services/methods:_load_options_file
     """,
     "set for the whole process, never in an association's file": "kernel/core/clock:_source",
 }

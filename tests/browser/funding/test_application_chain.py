@@ -37,7 +37,7 @@ SEED = SeedInitiative(
 MEETING = "Styrelsen fredag 24 februari 2017"
 DAY = "2017-02-24"
 GRANTED = {"2017": {"Personal": 120_000}, "2018": {"Personal": 200_000}}
-WHOLE = "Tillstyrker(?! till)"
+WHOLE = "Tillstyrker(?! delvis)"
 LETTER = "Styrelsen har beslutat att delvis bevilja er ansökan."
 
 

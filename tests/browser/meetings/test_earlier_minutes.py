@@ -14,7 +14,7 @@ def test_imported_minutes_are_searchable(live_server, open_page, enter, axe, clo
     file = moving.DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.pdf"
     page.get_by_label("Tidigare protokoll").check()
     page.locator("input[type=file]").first.set_input_files(file)
-    page.get_by_role("button", name="Läs").click()
+    page.get_by_role("button", name="Förhandsgranska").click()
     page.get_by_role("button", name="Spara allt").first.click()
 
     page.goto("/sok?q=vägval")

@@ -100,7 +100,7 @@ def write_missing_sections(helena):
     while helena.page.get_by_role("link", name="Skriv: ").count():
         helena.link("Skriv: ")
         helena.fill("Text", "Så var det under {{ar}}.")
-        helena.press(re.compile("^Klart"))
+        helena.press(re.compile("^Markera som klart"))
         helena.page.get_by_role("link", name=title, exact=True).click()
         helena.wait_for_page(title)
 

@@ -130,7 +130,7 @@ def upload_letterhead(tuva):
 def send_first_summons(tuva):
     tuva.menu("Översikt", acts.OVERVIEW)
     tuva.link("Planera det första sammanträdet", "Planera sammanträde")
-    tuva.fill("Dag", "2025-11-28")
+    tuva.fill("Datum", "2025-11-28")
     tuva.fill("Börjar", "9")
     tuva.fill("Slutar", "12")
     tuva.fill("Plats", "Kansliet")

@@ -91,7 +91,7 @@ def back_up_and_die(settings, target, at):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("at", ["_seal", "_digest"])
+@pytest.mark.parametrize("at", ["_read_newest_seal", "_digest"])
 def test_a_killed_backup_leaves_no_half_one_and_the_next_clears_up(app_with_files, tmp_path, at):
     process = processes.run(
         back_up_and_die, app_with_files.extensions["settings"], tmp_path / "kopia", at
