@@ -153,9 +153,7 @@ def run_check_if_due() -> None:
     worker.run_if_changed(run_check, mark)
 
 
-def close_findings(
-    session: Session, *, actor: Actor, key: str, shown: str, note: str
-) -> None:
+def close_findings(session: Session, *, actor: Actor, key: str, shown: str, note: str) -> None:
     """Close a §'s open findings with a note, if they are exactly the keys in ``shown``.
 
     Raises:
