@@ -64,7 +64,7 @@ def build_decision_context(
         "utfall": (
             f"Alla {len(answers)} {voters_label} har svarat och godtagit formen. "
             "I saken svarade de "
-            f"{describe_votes(answers)}.{_describe_replacements(question)}{vacancy_text}"
+            f"{describe_votes(answers)}.{_describe_successions(question)}{vacancy_text}"
         ),
         "beslut_inledning": charter.decision_words if won else "Förslaget har fallit.",
         "att": list(question.clauses) if won else [],
@@ -72,8 +72,8 @@ def build_decision_context(
     }
 
 
-def _describe_replacements(question: PerCapsulamDecision) -> str:
-    """Describe who answered in another's place, and whose answer therefore does not count."""
+def _describe_successions(question: PerCapsulamDecision) -> str:
+    """Return sentences to append on who succeeded a departed voter, and which answers lapsed."""
     sentences = [
         f" {voter.name} svarade i stället för {predecessor.name}, vars uppdrag hade upphört."
         for voter in question.holders

@@ -43,8 +43,8 @@ def build_anonymous_properties(snapshot: Mapping[str, Any]) -> Properties:
 def strip_metadata(content: bytes, *, title: str) -> bytes:
     """Return a Word file whose properties hold title and language and nothing else (rule GDPR).
 
-    Neither author nor day nor program nor custom properties; what Word leaves behind in the text
-    the engine has taken away already.
+    Author, dates and program are removed. Custom properties and Word's traces in the text are
+    removed earlier, when a template is uploaded and rendered.
     """
     stream = BytesIO()
     with (

@@ -226,10 +226,10 @@ def _compute_outcome(
 
 
 def map_outcomes_by_end_date(session: Session, years: Collection[int]) -> dict[date, BookOutcome]:
-    """Return every part-year and whole-year outcome of some years, ordered by end date.
+    """Return the years' outcomes by end date, from their books or the next year's comparison.
 
-    A year without any book of its own is read from the comparison figures of the next, if a
-    person has confirmed that they are the whole year. They never displace its own books.
+    Comparison figures are used only for a year without any book of its own, and only if a person
+    has confirmed that they cover the whole year.
     """
     placed_books = _load_books_in_use(session, min(years), max(years) + 1) if years else ()
     lines_by_key = load_lines(session) if placed_books else {}

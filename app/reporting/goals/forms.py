@@ -39,7 +39,7 @@ class OrderedForm(EditForm):
 
     @classmethod
     def for_row(cls, rows: Sequence[object], row: object, **initial_values: Any) -> Self:
-        """Build the form for a row, offering its possible positions among ``rows``."""
+        """Build a row's form, with a ``place`` field only if it is one of several ``rows``."""
         form = cls(obj=row, place=rows.index(row) + 1 if row in rows else None, **initial_values)
         if row not in rows or len(rows) == 1:
             del form.place

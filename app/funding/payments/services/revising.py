@@ -42,13 +42,17 @@ def cut_agreement(
     allocated = rules.allocate_cuts(queries.get_account(session, initiative), cuts)
     new_cuts = Counter[tuple[str, int]](dict(allocated.items()))
     agreement_services.set_cuts(session, agreement, new_cuts)
-    _reduce_releases(session, actor, initiative, new_cuts - earlier_cuts)
+    _offset_cuts_against_releases(session, actor, initiative, new_cuts - earlier_cuts)
 
 
-def _reduce_releases(
+def _offset_cuts_against_releases(
     session: Session, actor: Actor | None, initiative: Initiative, cuts: Counter[Line]
 ) -> None:
-    """Count what the office has released towards a cut, or the frame would get it back twice."""
+    """Subtract earlier releases from ``cuts`` in place, and strike those releases.
+
+    What remains of a release is added again as a new row. Without this, the frame would get the
+    same money back twice.
+    """
     for release in reversed(queries.list_line_changes(session, initiative)):
         overlap = min(cuts[release.key], release.ore)
         if release.target or release.struck_on or not overlap:

@@ -89,7 +89,7 @@ def check_request(session: Session, application: Application, body_ids: Sequence
     return check_before_send(session, person_ids, with_own_link=with_link)
 
 
-def revoke_links(session: Session, round_: Preparation) -> None:
+def delete_opinion_links(session: Session, round_: Preparation) -> None:
     session.execute(delete(OpinionLink).filter_by(preparation_id=round_.id))
 
 

@@ -185,7 +185,7 @@ def _enter_preparation(
     earlier_round = rows.find_open_round_for_update(session, application.id)
     if earlier_round is not None:
         earlier_round.closed_at = clock.now()
-        links.revoke_links(session, earlier_round)
+        links.delete_opinion_links(session, earlier_round)
         opinions.leave_meeting(earlier_round)
     record_audit(session, actor, application, "reassign", f"{log_text} i stället")
 
@@ -298,7 +298,7 @@ def close_round(
         and queries.find_open_completion_request(session, application_id) is not None,
     )
     round_.closed_at = clock.now()
-    links.revoke_links(session, round_)
+    links.delete_opinion_links(session, round_)
     return round_.application
 
 

@@ -135,7 +135,7 @@ class Format:
         )
 
     def _json_key(self, part: FilePart, column: Column[Any], link: Reference | None) -> str:
-        """Return a column's key in the file; a foreign key loses its ``_id`` suffix."""
+        """Return a column's key: its entry in ``names``, or its name less a link's ``_id``."""
         if column.name in self.names or link is None:
             return self.names.get(column.name, column.name)
         stem = column.name.removesuffix("_id")

@@ -107,6 +107,7 @@ class Exporter:
         return True
 
     def _serialize_parts(self, parts: Parts, row: Any) -> Json:
+        """Return a row's parts as a nested dict by name, except those ``_include`` rejects."""
         serialized = {
             name: self._serialize_part(part, row)
             if isinstance(part, FilePart)

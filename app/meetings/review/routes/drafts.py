@@ -33,6 +33,7 @@ if TYPE_CHECKING:
 
 
 def was_sent_the_draft(actor: Actor | None, obj: object | None) -> bool:
+    """Return whether the actor got meeting ``obj``'s draft; without a meeting, if signed in."""
     if actor is None or obj is None:
         return actor is not None
     meeting_id = getattr(obj, "id", 0)
