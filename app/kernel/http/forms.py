@@ -28,6 +28,7 @@ from app.kernel.core.errors import (
     LimitReached,
     format_reasons,
 )
+from app.kernel.core.three_way import Hashes
 from app.kernel.database import db, editing
 from app.kernel.http import merging
 from app.kernel.http.authz import require_actor
@@ -493,7 +494,7 @@ class EditForm(VersionForm):
         """Return the named fields and cells in page order."""
         return [field for _, field in walk_fields(self) if field.name in names]
 
-    def _version_token(self, hashes: merging.Hashes, version: int | None = None) -> str:
+    def _version_token(self, hashes: Hashes, version: int | None = None) -> str:
         return f"{version or self._base_version} {merging.serialize(hashes)}"
 
     def _extend_conflict(self, conflict: EditConflict) -> None:

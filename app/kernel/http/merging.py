@@ -10,11 +10,11 @@ from typing import Any
 from wtforms import BooleanField, FieldList, FormField, SelectFieldBase
 from wtforms.widgets import HiddenInput
 
+from app.kernel.core.three_way import Hashes, ThreeWayComparison
 from app.kernel.database.editing import content_version
 from app.kernel.http.autosave import walk_fields
 from app.kernel.text.rich_text import RichText
 
-Hashes = dict[str, str]  # by field or part name; "" for an empty value
 HashTable = list[list[str]]  # the hashes of a list's cells, row by row
 
 
@@ -27,8 +27,8 @@ class FormSnapshot:
         self.rows = {name: _filled_rows(field) for name, field in self.fields.items()}
 
 
-class ThreeWayMerge:
-    """The hashes of a form's parts: when the page was rendered, as submitted, and as stored.
+class ThreeWayMerge(ThreeWayComparison):
+    """Merges a submitted form with the stored values, part by part. An empty part hashes to "".
 
     The fields named in ``linked`` are one group. In a list with row ids that is not among them,
     each row is a group, as long as all three sides have the same ids. Any other field is a group.
@@ -37,17 +37,15 @@ class ThreeWayMerge:
     def __init__(
         self, base: Hashes, submitted: FormSnapshot, stored: FormSnapshot, linked: Collection[str]
     ) -> None:
+        super().__init__(dict(base), dict(submitted.hashes), dict(stored.hashes))
         self.parts: dict[str, Any] = dict(submitted.fields)
-        self.base: Hashes = dict(base)
-        self.submitted: Hashes = dict(submitted.hashes)
-        self.stored: Hashes = dict(stored.hashes)
         self._cells: dict[str, list[list[str]]] = {}  # cell names of the lists that were split
         self._stored_rows = stored.rows
         self._groups = [set(linked)]
         for name, rows in submitted.rows.items():
             if name in linked:
                 continue
-            if self._is_conflict({name}) and self._has_same_ids(name, self.base, self.stored):
+            if self.is_conflict({name}) and self._has_same_ids(name, self.base, self.stored):
                 self._split_into_cells(name, rows)
                 self._groups += map(set, self._cells[name])
             else:
@@ -75,20 +73,10 @@ class ThreeWayMerge:
             hashes = _flatten(_split_table(side.pop(name)))
             side.update(zip(_flatten(self._cells[name]), hashes, strict=True))
 
-    def _changed_by_me(self, name: str) -> bool:
-        return self.submitted[name] not in {self.base[name], self.stored[name]}
-
-    def changed_by_others(self, name: str) -> bool:
-        """Tell whether the part's stored value is one that this user has not seen."""
-        return self.stored[name] not in {self.base[name], self.submitted[name]}
-
-    def _is_conflict(self, group: Collection[str]) -> bool:
-        return any(map(self._changed_by_me, group)) and any(map(self.changed_by_others, group))
-
     @property
     def conflicting_groups(self) -> list[set[str]]:
         """The groups in which each side has made a change that the other lacks."""
-        return [group for group in self._groups if self._is_conflict(group)]
+        return [group for group in self._groups if self.is_conflict(group)]
 
     @property
     def conflicts(self) -> set[str]:
@@ -103,7 +91,7 @@ class ThreeWayMerge:
     @property
     def mine(self) -> set[str]:
         """The parts that this user changed without conflict."""
-        return set(filter(self._changed_by_me, self.parts)) - self.conflicts
+        return set(filter(self.changed_by_me, self.parts)) - self.conflicts
 
     def take_stored_rows(self) -> None:
         """Reset a conflicting list to the stored rows if its row ids are no longer the same."""

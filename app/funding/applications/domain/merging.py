@@ -2,7 +2,7 @@
 
 import hashlib
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -11,6 +11,7 @@ from app.funding.applications.domain.differences import format_answer
 from app.funding.applications.domain.form import BUDGET, Answers, Field, FieldType, Section
 from app.kernel.core.errors import WHOLE_VALUE_LABEL
 from app.kernel.core.money import format_kronor
+from app.kernel.core.three_way import ThreeWayComparison
 
 ConflictRow = tuple[str, str, str, str]
 """Form field name, Swedish label, mine, theirs: as EditConflict wants them."""
@@ -54,31 +55,30 @@ def merge_answers(
     ``base_fingerprints`` describe the answers I began from; without them every difference is a
     conflict.
     """
-
-    def list_changes(side: Answers, names: Iterable[str]) -> list[str]:
-        return [
-            name
-            for name in names
-            if mine.get(name) != theirs.get(name)
-            and (
-                base_fingerprints is None
-                or base_fingerprints.get(name, _EMPTY_FINGERPRINT) != _fingerprint(side.get(name))
-            )
-        ]
-
     linked = _list_linked_names(section, mine, theirs)
     single_groups = [[name] for name in {**mine, **theirs} if name not in linked]
+    comparison = _compare([*mine, *theirs, *linked], mine, theirs, base_fingerprints)
     disputed: list[str] = []
     taken: list[str] = []
     for group in [*single_groups, linked]:
-        their_changes = list_changes(theirs, group)
-        if their_changes and list_changes(mine, group):
+        if comparison.is_conflict(group):
             disputed += group
         else:
-            taken += their_changes
+            taken += filter(comparison.changed_by_others, group)
     answers = {name: value for name, value in mine.items() if name not in taken}
     answers |= {name: theirs[name] for name in taken if name in theirs}
     return Merge(answers, tuple(disputed), tuple(taken))
+
+
+def _compare(
+    names: Collection[str], mine: Answers, theirs: Answers, base: Mapping[str, str] | None
+) -> ThreeWayComparison:
+    return ThreeWayComparison(
+        # An unknown base matches no fingerprint, so both sides count as changed.
+        base={name: "" if base is None else base.get(name, _EMPTY_FINGERPRINT) for name in names},
+        submitted={name: _fingerprint(mine.get(name)) for name in names},
+        stored={name: _fingerprint(theirs.get(name)) for name in names},
+    )
 
 
 def build_conflict_rows(
