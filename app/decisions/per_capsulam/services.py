@@ -29,6 +29,7 @@ from app.documents.files import services as files
 from app.documents.sealing import services as sealing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.days import is_too_early_to_remind
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import audit_log, counters
 from app.kernel.database.audit_chain import Finding, Verification
@@ -312,9 +313,6 @@ def _require_pending_voter(
     return voter
 
 
-_EARLIEST_REMINDER_HOUR = 7  # the hour in Sweden before which nobody is reminded
-
-
 def watch_deadlines(session: Session) -> None:
     """Advance open questions: decide, lapse, ask successors or send the one reminder."""
     for decision_id in queries.list_open_question_ids(session):
@@ -338,10 +336,8 @@ def _advance_question(session: Session, decision_id: int) -> None:
 
 
 def _is_reminder_due(question: models.PerCapsulamDecision) -> bool:
-    return (
-        clock.today() >= question.deadline - domain.REMIND_BEFORE
-        and clock.local_now().hour >= _EARLIEST_REMINDER_HOUR
-    )
+    remind_from = question.deadline - domain.REMIND_BEFORE
+    return clock.today() >= remind_from and not is_too_early_to_remind(clock.now())
 
 
 def _list_non_responders(

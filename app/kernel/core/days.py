@@ -120,6 +120,11 @@ def is_office_hours(moment: datetime) -> bool:
     return local_time.hour in _OFFICE_HOURS and not is_day_off(local_time.date())
 
 
+def is_too_early_to_remind(moment: datetime) -> bool:
+    """Whether it is before office hours in Sweden. Board reminders go out on days off too."""
+    return moment.astimezone(clock.STOCKHOLM).hour < _OFFICE_HOURS.start
+
+
 def count_working_days(start: date, end: date) -> int:
     """Count the working days after ``start``, up to and including ``end``."""
     count = 0

@@ -24,6 +24,7 @@ from app.documents.screening import services as screening
 from app.documents.word import Rendered
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.days import is_too_early_to_remind
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import absolute_url
@@ -480,7 +481,6 @@ def cancel_meeting(
     summons_sent(session, actor, meeting)
 
 
-EARLIEST_REMINDER_HOUR = 7  # the hour in Sweden before which nobody is reminded
 MEETING_PATH = "/sammantraden/{day}"
 
 _record_audit = audit_log.Recorder("meeting")
@@ -501,7 +501,7 @@ def remind_unopened(session: Session) -> None:
 
     Safe to run again: nobody is reminded twice about the same meeting.
     """
-    if clock.local_now().hour < EARLIEST_REMINDER_HOUR:
+    if is_too_early_to_remind(clock.now()):
         return
     today = clock.today()
     reminder_days = organisation_queries.get_charter(session).summons_reminder_days

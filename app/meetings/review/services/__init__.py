@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.days import is_too_early_to_remind
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.meetings.agenda import queries as agenda_queries
@@ -31,7 +32,6 @@ if TYPE_CHECKING:
 
 log = logging.getLogger(__name__)
 
-EARLIEST_REMINDER_HOUR = 7  # the hour in Sweden before which nobody is reminded
 
 _record_audit = audit_log.Recorder("review")
 
@@ -263,7 +263,7 @@ def send_due_reminders(session: Session) -> None:
 
     Safe to run again: nobody gets two e-mails about the same version on one day.
     """
-    if clock.local_now().hour < EARLIEST_REMINDER_HOUR:
+    if is_too_early_to_remind(clock.now()):
         return
     charter, today = organisation.get_charter(session), clock.today()
     for signer in queries.list_waiting_signers(session):
