@@ -260,7 +260,7 @@ class AgendaForm(forms.Form):
     with_application = BooleanField("Inskickad ansökan", default=True)
 
     def set_meeting_choices(self, meetings: Iterable[MeetingAhead]) -> None:
-        """Set the meetings to choose among, preselecting the board's nearest one."""
+        """Set the meetings to choose among; preselect the board's next without a sent summons."""
         candidates = list(meetings)
         self.meeting_id.choices = {
             str(candidate.meeting_id): f"{candidate.body_name} {ui.short_date(candidate.held_on)}"
@@ -269,4 +269,5 @@ class AgendaForm(forms.Form):
         self.offers_other_bodies = not all(meeting.is_board for meeting in candidates)
         boards = [meeting for meeting in candidates if meeting.is_board]
         if not self.is_submitted() and (boards or len(candidates) == 1):
-            self.meeting_id.data = (boards or candidates)[0].meeting_id
+            unsummoned = [meeting for meeting in boards if not meeting.summoned]
+            self.meeting_id.data = (unsummoned or boards or candidates)[0].meeting_id
