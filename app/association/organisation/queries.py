@@ -39,6 +39,7 @@ class PageHead(NamedTuple):
     """What every page shows of the association."""
 
     name: str
+    organisation_number: str
     email: str
     telephone: str
     postal_address: str
@@ -125,6 +126,7 @@ def get_hidden_features(session: Session) -> frozenset[Feature]:
 def _select_page_head() -> Statement:
     return select(
         Association.name,
+        Association.organisation_number,
         Association.email,
         Association.telephone,
         Association.postal_address,

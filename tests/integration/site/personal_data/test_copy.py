@@ -48,7 +48,7 @@ def test_privacy_notice_names_the_controller_and_contact(
 
     notice_text = new_client().get("/personuppgifter").words
 
-    assert "är personuppgiftsansvarigt" in notice_text
+    assert "organisationsnummer 222000-0000, är personuppgiftsansvarigt" in notice_text
     assert "Siv Ek" in notice_text
     assert "Integritetsskyddsmyndigheten" in notice_text
 
