@@ -264,6 +264,7 @@ class AgendaForm(forms.Form):
         candidates = list(meetings)
         self.meeting_id.choices = {
             str(candidate.meeting_id): f"{candidate.body_name} {ui.short_date(candidate.held_on)}"
+            + (" (kallelsen är skickad)" if candidate.summoned else "")
             for candidate in candidates
         }
         self.offers_other_bodies = not all(meeting.is_board for meeting in candidates)

@@ -258,9 +258,7 @@ def send(day: date) -> ViewResponse:
     ):
         message = "Kallelsen är skickad och registrerad i diariet."
         if not settings().smtp_host:
-            message = (
-                "Kallelsen är registrerad. Meddelandena ligger som filer: ingen e-post är inställd."
-            )
+            message = "Kallelsen är registrerad. Inget skickas, eftersom e-post inte är inställd."
         if form.with_packet.data:
             message = (
                 "Kallelsen är registrerad i diariet. Meddelandena går när handlingspaketet är "
