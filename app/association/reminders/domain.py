@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime, timedelta
+from typing import NamedTuple
 
 from app.kernel.core.actor import is_office, permission
 from app.kernel.core.days import working_day_on_or_after
@@ -20,6 +21,14 @@ SENTENCES = {
     "reminder.sent_today": "En påminnelse har redan skickats i dag. Vänta till i morgon.",
     "reminder.no_address": "Ingen som kan påminnas har en e-postadress. Ring i stället.",
 }
+
+
+class Key(NamedTuple):
+    """Identifies what is awaited. ``part`` tells a subject's items apart, such as its reports."""
+
+    subject_type: str
+    subject_id: int
+    part: int = 0
 
 
 def _list_reminder_days(

@@ -12,11 +12,12 @@ class Reminder(Base):
     """One reminder as it was sent; about the same thing at most one a day."""
 
     __tablename__ = "reminder"
-    __table_args__ = (UniqueConstraint("subject_type", "subject_id", "sent_on"),)
+    __table_args__ = (UniqueConstraint("subject_type", "subject_id", "part", "sent_on"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     subject_type: Mapped[str]  # the table of what is awaited
     subject_id: Mapped[int]
+    part: Mapped[int]  # see ``Key``
     sent_on: Mapped[date]
     sent_at: Mapped[datetime] = mapped_column(index=True)
     sent_by: Mapped[str]
@@ -29,11 +30,12 @@ class StoppedReminder(Base):
     """Something that the program reminds nobody of until the office says so."""
 
     __tablename__ = "stopped_reminder"
-    __table_args__ = (UniqueConstraint("subject_type", "subject_id"),)
+    __table_args__ = (UniqueConstraint("subject_type", "subject_id", "part"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     subject_type: Mapped[str]
     subject_id: Mapped[int]
+    part: Mapped[int]
     stopped_at: Mapped[datetime]
 
 

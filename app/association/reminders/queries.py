@@ -6,26 +6,21 @@ from datetime import date
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
+from app.association.reminders.domain import Key
 from app.association.reminders.models import Arrival, Reminder, StoppedReminder
-
-Key = tuple[str, int]
-"""What is awaited: its table and its id."""
 
 
 def map_last_reminder_days(session: Session) -> dict[Key, date]:
     """Return the day of the latest reminder about each thing."""
-    rows = session.execute(
-        select(Reminder.subject_type, Reminder.subject_id, func.max(Reminder.sent_on)).group_by(
-            Reminder.subject_type, Reminder.subject_id
-        )
-    )
-    return {(table, row_id): day for table, row_id, day in rows}
+    key_columns = (Reminder.subject_type, Reminder.subject_id, Reminder.part)
+    rows = session.execute(select(*key_columns, func.max(Reminder.sent_on)).group_by(*key_columns))
+    return {Key(table, row_id, part): day for table, row_id, part, day in rows}
 
 
 def get_stopped_keys(session: Session) -> frozenset[Key]:
     """Return the keys of the awaited items whose reminders are stopped."""
-    rows = session.execute(select(StoppedReminder.subject_type, StoppedReminder.subject_id))
-    return frozenset((table, row_id) for table, row_id in rows)
+    rows = session.scalars(select(StoppedReminder))
+    return frozenset(Key(row.subject_type, row.subject_id, row.part) for row in rows)
 
 
 def list_sent_reminders(session: Session, *, limit: int) -> Sequence[Reminder]:

@@ -1,9 +1,11 @@
 """The office's page of reminders: what is awaited, what was sent, and how to send or stop one."""
 
+import re
+
 from flask import Blueprint, flash, render_template, request
 
 from app.association.reminders import queries, services
-from app.association.reminders.domain import SEND_REMINDERS
+from app.association.reminders.domain import SEND_REMINDERS, Key
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
@@ -12,6 +14,7 @@ from app.kernel.http.web import ViewResponse, redirect_to
 from app.kernel.text.swedish import pluralize
 
 MAX_LISTED = 50
+_KEY = re.compile(r"(\w+):(\d{1,10})(?::(\d{1,10}))?")
 pages = Blueprint("reminders", __name__, url_prefix="/paminnelser")
 
 
@@ -23,7 +26,7 @@ def index() -> ViewResponse:
     states = services.list_awaited_states(session)
     return render_template(
         "association/reminders/index.html",
-        standings=states,
+        states=states,
         late=[
             _format_key(state)
             for state in states
@@ -36,13 +39,13 @@ def index() -> ViewResponse:
 
 
 def _format_key(state: services.AwaitedState) -> str:
-    return "{}:{}".format(*state.awaited.key)
+    return ":".join(map(str, state.awaited.key))
 
 
-def _parse_posted_keys() -> list[queries.Key]:
-    """Parse the posted keys of awaited items, such as "opinion:3", separated by commas."""
-    parts = [key_text.partition(":") for key_text in request.form.get("om", "").split(",")]
-    return [(table, int(row_id)) for table, _, row_id in parts if row_id.isdecimal()]
+def _parse_posted_keys() -> list[Key]:
+    """Parse the posted keys of awaited items, such as "initiative:3:2", separated by commas."""
+    matches = map(_KEY.fullmatch, request.form.get("om", "").split(","))
+    return [Key(match[1], int(match[2]), int(match[3] or 0)) for match in matches if match]
 
 
 @pages.post("/skicka")

@@ -115,6 +115,7 @@ def iter_awaited(session: Session, schedules: Iterable[Schedule], today: date) -
         if returned_on or is_near or period.ends_on < today:
             yield Awaited(
                 subject=schedule.initiative,
+                part=period.number,
                 title=schedule.initiative.name,
                 thing=f"{thing} (återsänd)" if returned_on else thing,
                 who=schedule.initiative.owner,

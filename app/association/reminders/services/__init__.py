@@ -38,6 +38,7 @@ from app.association.organisation.queries import get_hidden_features
 from app.association.reminders import queries
 from app.association.reminders.domain import (
     DEFAULT_DAY_OFFSETS,
+    Key,
     compute_next_reminder_day,
     is_reminder_due,
 )
@@ -78,6 +79,7 @@ class Awaited:
     since: date
     due_on: date
     build_email: Callable[[date], ReminderEmail]
+    part: int = 0  # which one, when several things are awaited for the same subject
     place: str = ""  # The path of the page where the office follows it up, if any.
     # The reminder days, as offsets from ``due_on``.
     days: Sequence[int] = DEFAULT_DAY_OFFSETS
@@ -86,9 +88,8 @@ class Awaited:
     on_reminded: Callable[[datetime], None] | None = None
 
     @property
-    def key(self) -> queries.Key:
-        """The subject's table name and id."""
-        return self.subject.__tablename__, self.subject.id
+    def key(self) -> Key:
+        return Key(self.subject.__tablename__, self.subject.id, self.part)
 
 
 awaited: Hook[[Session, date], Sequence[Awaited]] = Hook()
@@ -156,7 +157,7 @@ def send_due_reminders(session: Session) -> None:
             _send_reminder(session, None, pending)
 
 
-def _get_awaited_states(session: Session, keys: Sequence[queries.Key]) -> list[AwaitedState]:
+def _get_awaited_states(session: Session, keys: Sequence[Key]) -> list[AwaitedState]:
     """Return the states of these keys; raise DomainError if none is still awaited."""
     states = [state for state in list_awaited_states(session) if state.awaited.key in keys]
     if not states:
@@ -164,7 +165,7 @@ def _get_awaited_states(session: Session, keys: Sequence[queries.Key]) -> list[A
     return states
 
 
-def send_reminders(session: Session, *, actor: Actor, keys: Sequence[queries.Key]) -> int:
+def send_reminders(session: Session, *, actor: Actor, keys: Sequence[Key]) -> int:
     """Send reminders about these items now, and return the number of e-mails.
 
     Raises:
@@ -216,8 +217,7 @@ def _send_reminder(session: Session, actor: Actor | None, pending: Awaited) -> i
         return 0
     session.add(
         Reminder(
-            subject_type=pending.key[0],
-            subject_id=pending.key[1],
+            **pending.key._asdict(),
             sent_on=today,
             sent_at=clock.now(),
             sent_by=actor.name if actor else audit_log.SYSTEM_NAME,
@@ -238,7 +238,7 @@ _record_audit = audit_log.Recorder("reminder")
 
 
 def set_reminders_stopped(
-    session: Session, *, actor: Actor, keys: Sequence[queries.Key], should_stop: bool
+    session: Session, *, actor: Actor, keys: Sequence[Key], should_stop: bool
 ) -> None:
     """Stop or resume automatic reminders about these items. Idempotent.
 
@@ -246,8 +246,7 @@ def set_reminders_stopped(
         DomainError: ``reminder.over`` when it is not awaited any more.
     """
     for state in _get_awaited_states(session, keys):
-        pending, (table, row_id) = state.awaited, state.awaited.key
-        subject_key = {"subject_type": table, "subject_id": row_id}
+        pending, subject_key = state.awaited, state.awaited.key._asdict()
         if should_stop and not state.stopped:
             session.add(StoppedReminder(**subject_key, stopped_at=clock.now()))
             _record_audit(

@@ -14,7 +14,7 @@ from app.funding.figures import queries as figures
 from app.funding.ledger.queries import read_year
 from app.funding.reports import documents, queries
 from app.funding.reports.domain import HANDLE_REPORTS, SEE_ALL
-from app.funding.reports.notifications import iter_awaited
+from app.funding.reports.notifications import iter_awaited, list_awaited
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
@@ -112,11 +112,11 @@ def index() -> ViewResponse:
 @requires(HANDLE_REPORTS)
 def remind() -> ViewResponse:
     """Remind the owners of some initiatives now."""
-    keys = [
-        ("initiative", initiative_id) for initiative_id in request.form.getlist("insats", type=int)
-    ]
+    initiative_ids = request.form.getlist("insats", type=int)
     try:
         with db.transaction() as session:
+            awaited = list_awaited(session, clock.today())
+            keys = [report.key for report in awaited if report.subject.id in initiative_ids]
             email_count = reminders.send_reminders(session, actor=require_actor(), keys=keys)
     except DomainError as error:
         flash(format_error(error), "error")

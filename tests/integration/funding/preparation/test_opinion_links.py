@@ -89,7 +89,7 @@ def test_a_recusal_by_link_shows_nothing_of_the_others(client, db_session, world
 def test_a_reminder_has_its_own_link_and_no_secret_is_stored(
     client, db_session, world, application
 ):
-    key = ("preparation", get_latest_round(db_session, application).id)
+    key = reminders.Key("preparation", get_latest_round(db_session, application).id)
     reminders.send_reminders(db_session, actor=director_actor(world), keys=[key])
     urls = list_links(db_session)
     assert [client.get(url).status_code for url in urls] == [200, 200]

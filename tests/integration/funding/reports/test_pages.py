@@ -12,6 +12,7 @@ from sqlalchemy.exc import DBAPIError
 
 from app.association.accounts.models import EntryLink
 from app.association.register.models import Record
+from app.association.reminders import services as reminders
 from app.association.reminders.services import send_due_reminders
 from app.devtools.demo.reporting import invented
 from app.funding.applications.domain import WriterPart
@@ -266,6 +267,21 @@ def test_rule_late_reminders_go_before_on_and_after_the_day(
     for _ in range(2):
         send_report(db_session, office, initiative)
     assert list(days_with_emails("2018-01", (15, 22))) == []
+
+
+def test_a_reminder_and_a_stop_apply_to_one_report_only(db_session, office, initiative, clock):
+    clock.stop("2018-01-02T10:00")
+    (first,) = reminders.list_awaited_states(db_session)
+    keys = [first.awaited.key]
+    reminders.send_reminders(db_session, actor=office, keys=keys)
+    reminders.set_reminders_stopped(db_session, actor=office, keys=keys, should_stop=True)
+    (first,) = reminders.list_awaited_states(db_session)
+    assert (first.last, first.stopped) == (today(), True)
+
+    send_report(db_session, office, initiative)
+
+    (second,) = reminders.list_awaited_states(db_session)
+    assert (second.awaited.part, second.last, second.stopped) == (2, None, False)
 
 
 def test_rule_late_more_time_moves_lateness_and_reminders_but_not_the_period(
