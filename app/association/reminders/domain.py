@@ -1,6 +1,7 @@
 """Timing of reminders and of the office's e-mail about new arrivals. Pure."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
+from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from typing import NamedTuple
 
@@ -31,42 +32,40 @@ class Key(NamedTuple):
     part: int = 0
 
 
-def _list_reminder_days(
-    offsets: Iterable[int], since: date, due_on: date, last_sent_on: date | None
-) -> list[date]:
-    """List the planned reminder days, skipping those too soon after the last e-mail."""
-    planned = sorted(due_on + timedelta(days=offset) for offset in offsets)
-    return [
-        day
-        for day in planned
-        if day > since and (last_sent_on is None or day - last_sent_on > _MIN_INTERVAL)
-    ]
+@dataclass(frozen=True, slots=True)
+class ReminderPlan:
+    """The days on which to remind about one item; each planned day counts once.
 
-
-def is_reminder_due(
-    offsets: Sequence[int], *, since: date, due_on: date, last_sent_on: date | None, today: date
-) -> bool:
-    """Check whether to send a reminder today; each planned day counts once.
-
-    ``since`` is the day of the request and ``last_sent_on`` that of the latest reminder, manual or
-    automatic. After days when nothing could be sent, only the latest planned day counts.
+    ``offsets`` count from ``due_on``. ``since`` is the day of the request, and ``last_sent_on``
+    that of the latest reminder, manual or automatic. Urgent reminders also go out on days off and
+    on consecutive days.
     """
-    passed = [
-        day for day in _list_reminder_days(offsets, since, due_on, last_sent_on) if day <= today
-    ]
-    return bool(passed) and today - passed[-1] <= _MAX_DELAY
 
+    offsets: Sequence[int]
+    since: date
+    due_on: date
+    last_sent_on: date | None = None
+    is_urgent: bool = False
 
-def compute_next_reminder_day(
-    offsets: Sequence[int], *, since: date, due_on: date, last_sent_on: date | None, today: date
-) -> date | None:
-    """Return the day of the next reminder that the program sends by itself, or None."""
-    if is_reminder_due(offsets, since=since, due_on=due_on, last_sent_on=last_sent_on, today=today):
-        return working_day_on_or_after(today)
-    coming = [
-        day for day in _list_reminder_days(offsets, since, due_on, last_sent_on) if day > today
-    ]
-    return working_day_on_or_after(coming[0]) if coming else None
+    def is_due(self, today: date) -> bool:
+        """Check whether to remind today. Of several missed days, only the latest counts."""
+        passed = [day for day in self._list_remaining_days() if day <= today]
+        return bool(passed) and today - passed[-1] <= _MAX_DELAY
+
+    def find_next_day(self, today: date) -> date | None:
+        """Return the day of the next automatic reminder, or None."""
+        coming = (day for day in self._list_remaining_days() if day > today)
+        day = today if self.is_due(today) else next(coming, None)
+        return day if day is None or self.is_urgent else working_day_on_or_after(day)
+
+    def _list_remaining_days(self) -> list[date]:
+        """List the planned days, except those before or too soon after the last e-mail."""
+        quiet_until = self.since
+        if self.last_sent_on:
+            interval = timedelta(0) if self.is_urgent else _MIN_INTERVAL
+            quiet_until = max(quiet_until, self.last_sent_on + interval)
+        planned = sorted(self.due_on + timedelta(days=offset) for offset in self.offsets)
+        return [day for day in planned if day > quiet_until]
 
 
 def is_digest_due(arrival_times: Sequence[datetime], now: datetime) -> bool:

@@ -17,6 +17,10 @@ def map_last_reminder_days(session: Session) -> dict[Key, date]:
     return {Key(table, row_id, part): day for table, row_id, part, day in rows}
 
 
+def was_reminded_on(session: Session, key: Key, day: date) -> bool:
+    return session.scalar(select(Reminder.id).filter_by(**key._asdict(), sent_on=day)) is not None
+
+
 def get_stopped_keys(session: Session) -> frozenset[Key]:
     """Return the keys of the awaited items whose reminders are stopped."""
     rows = session.scalars(select(StoppedReminder))

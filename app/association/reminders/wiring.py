@@ -12,6 +12,7 @@ from app.kernel.jobs import worker
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
+    worker.periodic_tasks.subscribe(services.send_urgent_reminders)
     worker.periodic_tasks.subscribe(services.send_due_reminders)
     worker.periodic_tasks.subscribe(arrivals.send_arrival_digest)
     menu.add_item(

@@ -1,9 +1,13 @@
 """E-mails about a decision per capsulam."""
 
+from collections.abc import Sequence
+from datetime import date
+
 from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import format_mid_sentence
 from app.association.organisation.services import get_association_name
+from app.association.reminders.services import ReminderEmail
 from app.decisions.per_capsulam.models import PerCapsulamDecision, PerCapsulamVoter
 from app.kernel.mail.templating import Email, queue_rendered, render_email
 
@@ -26,11 +30,11 @@ def queue_question(
     queue_email(session, decision, email, address=voter.person.email, name=voter.name)
 
 
-def queue_reminder(
-    session: Session, decision: PerCapsulamDecision, voter: PerCapsulamVoter
-) -> None:
+def build_reminder(
+    decision: PerCapsulamDecision, voters: Sequence[PerCapsulamVoter], _today: date
+) -> ReminderEmail:
     email = render_email("decisions/per_capsulam/email/reminder.txt", decision=decision)
-    queue_email(session, decision, email, address=voter.person.email, name=voter.name)
+    return ReminderEmail([(voter.name, voter.person.email) for voter in voters], email)
 
 
 def queue_replaced(

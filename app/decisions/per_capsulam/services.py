@@ -13,6 +13,7 @@ from app.association.organisation import services as organisation
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.register import queries as register
 from app.association.register import services as register_services
+from app.association.reminders.services import Awaited
 from app.decisions.delegated import services as outside
 from app.decisions.per_capsulam import documents as papers
 from app.decisions.per_capsulam import domain, models, notifications, queries
@@ -29,7 +30,6 @@ from app.documents.files import services as files
 from app.documents.sealing import services as sealing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.days import is_too_early_to_remind
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import audit_log, counters
 from app.kernel.database.audit_chain import Finding, Verification
@@ -314,13 +314,13 @@ def _require_pending_voter(
 
 
 def watch_deadlines(session: Session) -> None:
-    """Advance open questions: decide, lapse, ask successors or send the one reminder."""
+    """Advance open questions: decide, lapse or ask successors."""
     for decision_id in queries.list_open_question_ids(session):
         _advance_question(session, decision_id)
 
 
 def _advance_question(session: Session, decision_id: int) -> None:
-    """Decide or lapse an open question, or else ask new holders and send the reminder."""
+    """Decide or lapse an open question, or else ask new holders."""
     question = queries.get_question(session, decision_id, locked=True)
     if question.state is not PcState.ASKED:
         return
@@ -329,15 +329,33 @@ def _advance_question(session: Session, decision_id: int) -> None:
     elif clock.today() > question.deadline:
         _lapse(session, question)
     else:
-        asked_before = {voter.id for voter in question.voters}
-        seated = _ask_new_holders(session, question).seated
-        if question.reminded_at is None and _is_reminder_due(question):
-            _remind(session, question, [voter for voter in seated if voter.id in asked_before])
+        _ask_new_holders(session, question)
 
 
-def _is_reminder_due(question: models.PerCapsulamDecision) -> bool:
-    remind_from = question.deadline - domain.REMIND_BEFORE
-    return clock.today() >= remind_from and not is_too_early_to_remind(clock.now())
+def list_awaited(session: Session, today: date) -> list[Awaited]:
+    """List the open questions that somebody has not answered."""
+    awaited = []
+    for decision_id in queries.list_open_question_ids(session):
+        question = queries.get_question(session, decision_id)
+        voters = _list_non_responders(question, queries.load_places(session, question).seated)
+        if voters and question.sent_at and today <= question.deadline:
+            # A question with little time to answer is reminded of on the day after it was sent.
+            day_after = (clock.local_date(question.sent_at) - question.deadline).days + 1
+            awaited.append(
+                Awaited(
+                    subject=question,
+                    title=question.heading,
+                    thing="svaret per capsulam",
+                    who=pluralize(len(voters), "en ledamot", "ledamöter"),
+                    since=clock.local_date(question.reminded_at or question.sent_at),
+                    due_on=question.deadline,
+                    days=[max(-domain.REMIND_BEFORE.days, day_after)],
+                    place=f"/per-capsulam/{question.id}",
+                    build_email=partial(notifications.build_reminder, question, voters),
+                    on_reminded=partial(setattr, question, "reminded_at"),
+                )
+            )
+    return awaited
 
 
 def _list_non_responders(
@@ -360,20 +378,6 @@ def _lapse(session: Session, question: models.PerCapsulamDecision) -> None:
         names = ", ".join(voter.name for voter in places.vacant)
         sentences.append(f"Ingen hade tagit över uppdraget efter {names}.")
     _end_without_decision(session, None, question, PcEvent.LAPSE, " ".join(sentences))
-
-
-def _remind(
-    session: Session,
-    question: models.PerCapsulamDecision,
-    voters: Iterable[models.PerCapsulamVoter],
-) -> None:
-    question.reminded_at = clock.now()
-    non_responders = _list_non_responders(question, voters)
-    for voter in non_responders:
-        notifications.queue_reminder(session, question, voter)
-    people = pluralize(len(non_responders), "en ledamot", "ledamöter")
-    if non_responders:
-        _record_audit(session, None, question, "reminded", f"påminde {people} om att svara")
 
 
 _ENDS = {  # what the log says

@@ -4,6 +4,7 @@ from flask import Flask
 
 from app.association.organisation.services import number_series
 from app.association.register.services import case_panels
+from app.association.reminders.services import urgently_awaited
 from app.decisions.per_capsulam import domain, routes, services
 from app.documents.sealing.services import may_read_pdf
 from app.kernel.core import errors
@@ -23,3 +24,4 @@ def init_app(app: Flask) -> None:
     may_read_pdf.subscribe(routes.may_read_pdf)
     audit_chain.verifications.subscribe(services.verify_answers)
     worker.periodic_tasks.subscribe(services.watch_deadlines)
+    urgently_awaited.subscribe(services.list_awaited)

@@ -13,7 +13,7 @@ from app.association.organisation.domain import format_genitive, format_mid_sent
 from app.kernel.core import clock, days
 from app.kernel.http.ui import clock_time, long_date
 from app.kernel.mail.outbox import OutboxMessage, queue_mail, to_attachment
-from app.kernel.mail.templating import Email, format_body, queue_rendered, render_email, render_text
+from app.kernel.mail.templating import Email, format_body, render_email, render_text
 from app.meetings.agenda.domain import (
     SUMMONS_WORDS,
     MeetingState,
@@ -25,8 +25,6 @@ from app.meetings.agenda.queries.meetings import Convenee
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
-
-REMINDER_SUBJECT_TYPE = "meeting_reminder"
 
 
 @dataclass(frozen=True, slots=True)
@@ -210,25 +208,13 @@ def attach_packet(message: OutboxMessage, packet: FileVersion) -> None:
     )
 
 
-def queue_reminder(
-    session: Session, *, meeting: Meeting, summons: Summons, person: Convenee, link: str
-) -> None:
-    """Queue a reminder e-mail to someone who has not opened the summons."""
-    email = render_email(
+def render_reminder(meeting: Meeting, summons: Summons) -> Email:
+    """Render the reminder of an unopened summons; the recipient's link is added after it."""
+    return render_email(
         "meetings/agenda/email/summons_reminder.txt",
         meeting=meeting,
         title=summons.data.get("rubrik", "Kallelse"),
         when=_format_time(summons.data),
-        link=link,
-    )
-    queue_rendered(
-        session,
-        email,
-        sender=summons.data.get("forbund", {}).get("namn", ""),
-        address=person.email,
-        name=person.name,
-        subject_type=REMINDER_SUBJECT_TYPE,
-        subject_id=meeting.id,
     )
 
 

@@ -3,8 +3,8 @@
 from flask import Flask
 
 from app.association.organisation.services import seat_used
-from app.association.organisation.services.features import unless_hidden
 from app.association.register import services as register
+from app.association.reminders.services import urgently_awaited
 from app.documents.files.services import register_renderer
 from app.kernel.core import errors, hooks
 from app.kernel.http import menu
@@ -25,7 +25,7 @@ from app.meetings.agenda.routes import (  # add pages
     tasks,
     workspace,
 )
-from app.meetings.agenda.services import replying, summoning
+from app.meetings.agenda.services import reminders, replying, summoning
 
 
 def init_app(app: Flask) -> None:
@@ -45,7 +45,7 @@ def init_app(app: Flask) -> None:
     hooks.tasks.subscribe(tasks.list_summons_tasks)
     hooks.tasks.subscribe(agenda.list_author_tasks)
     hooks.tasks.subscribe(tasks.list_reply_tasks)
-    worker.periodic_tasks.subscribe(unless_hidden(summoning.remind_unopened))
+    urgently_awaited.subscribe(reminders.list_awaited)
     worker.periodic_tasks.subscribe(worker.throttle(replying.update_substitutes_after_lost_seats))
     menu.add_item(
         app,

@@ -4,10 +4,9 @@ import hashlib
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta
+from datetime import date, datetime
 from typing import Any
 
-from app.kernel.core.clock import STOCKHOLM
 from app.kernel.text.rich_text import format_label
 from app.kernel.text.swedish import join_words
 from app.kernel.text.word_diff import TextPiece, diff_words
@@ -15,8 +14,7 @@ from app.meetings.minutes.domain.freezing import AttestationDates
 
 FRONT = 0  # the place of what is no §: who was there, where and when, who signs
 FRONT_WORDS = "Första sidan"
-_WEEK = timedelta(days=7)
-_DAY = timedelta(days=1)
+_WEEK = 7  # days
 
 Data = Mapping[str, Any]
 Fingerprints = Mapping[str, str]
@@ -84,7 +82,7 @@ class WaitingSigner:
     name: str
     email: str
     reminded_on: date | None
-    frozen_at: datetime | None = None
+    signer_id: int
 
 
 def map_parts_by_place(context: Data) -> dict[int, Data]:
@@ -176,29 +174,15 @@ def diff_part(place: int, before: Data | None, after: Data) -> list[Difference]:
     ]
 
 
-def latest_reminder_day(dates: AttestationDates, today: date) -> date | None:
-    """Return the latest scheduled reminder day up to today, or None (rule K7).
+def list_reminder_offsets(dates: AttestationDates, today: date) -> list[int]:
+    """List the days on which signers are reminded, counted from the deadline (rule K7).
 
-    Reminders go on the first reminder day, the day before the deadline, the deadline, and then once
-    a week.
+    Reminders go on the first reminder day, the day before the deadline, the deadline, the day after
+    it, and then once a week. The list ends with the first weekly one after today.
     """
-    if today < dates.remind_on:
-        return None
-    if dates.late(today):
-        weeks = (today - dates.last_day) // _WEEK
-        return dates.last_day + (_WEEK * weeks if weeks else _DAY)
-    planned = (dates.remind_on, dates.last_day - _DAY, dates.last_day)
-    return max(day for day in planned if day <= today)
-
-
-def is_reminder_due(signer: WaitingSigner, dates: AttestationDates, today: date) -> bool:
-    """Return whether a signer is due a reminder e-mail today; at most one a day (rule K7)."""
-    scheduled_day = latest_reminder_day(dates, today)
-    if scheduled_day is None or not signer.email:
-        return False
-    frozen_on = signer.frozen_at and signer.frozen_at.astimezone(STOCKHOLM).date()
-    last_emailed_on = signer.reminded_on or frozen_on  # freezing also sent an e-mail
-    return last_emailed_on is None or last_emailed_on < scheduled_day
+    first = (dates.remind_on - dates.last_day).days
+    weekly = range(_WEEK, max((today - dates.last_day).days, 0) + _WEEK + 1, _WEEK)
+    return [offset for offset in sorted({first, -1, 0, 1, *weekly}) if offset >= first]
 
 
 SENTENCES = {

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import date
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
@@ -9,10 +10,12 @@ from sqlalchemy.orm import Session
 from app.association.accounts.services import entry_links
 from app.association.organisation import domain
 from app.association.organisation import queries as organisation
+from app.association.reminders.services import ReminderEmail
 from app.kernel.core import clock, settings
 from app.kernel.core.actor import Actor
 from app.kernel.http import ui
 from app.kernel.mail.templating import Email, queue_rendered, render_email
+from app.kernel.text.swedish import capfirst
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import list_signed_spans
 from app.meetings.review import queries
@@ -20,7 +23,9 @@ from app.meetings.review import queries
 if TYPE_CHECKING:
     from app.association.accounts.queries import PersonRow
     from app.meetings.agenda.models import Meeting
+    from app.meetings.minutes.domain.freezing import AttestationDates
     from app.meetings.minutes.models import MinutesVersion
+    from app.meetings.review.domain import WaitingSigner
 
 
 def queue_to_signers(session: Session, actor: Actor | None, version: MinutesVersion) -> None:
@@ -40,29 +45,28 @@ def queue_to_signers(session: Session, actor: Actor | None, version: MinutesVers
                 first_day=first_day,
                 last_day=dates.last_day,
                 is_late=dates.late(first_day),
-                link=_issue_signing_link(session, actor, version, signer.person_id),
+                link=entry_links.issue_link(
+                    session,
+                    actor=actor,
+                    person_id=signer.person_id,
+                    target=build_signing_path(version),
+                ),
             )
             _queue(session, email, version, signer.name, address)
 
 
-def queue_reminder(
-    session: Session,
-    actor: Actor | None,
-    version: MinutesVersion,
-    person_id: int,
-    to: tuple[str, str],
-) -> None:
-    """Remind a signer, given by name and address, of the last day (rule K7)."""
-    dates = minutes.get_attestation_dates(session, version.meeting_id)
+def build_reminder(
+    version: MinutesVersion, signer: WaitingSigner, dates: AttestationDates, today: date
+) -> ReminderEmail:
+    """Build the e-mail that reminds a signer of the last day (rule K7)."""
     email = render_email(
         "meetings/review/email/signature_reminder.txt",
         title=_describe_minutes(version),
         meeting=_describe_meeting(version.meeting),
         last_day=dates.last_day,
-        is_late=dates.late(clock.today()),
-        link=_issue_signing_link(session, actor, version, person_id),
+        is_late=dates.late(today),
     )
-    _queue(session, email, version, *to)
+    return ReminderEmail([(signer.name, signer.email)], email, page=build_signing_path(version))
 
 
 def queue_unlocked(session: Session, version: MinutesVersion, to: tuple[str, str]) -> None:
@@ -146,6 +150,11 @@ def _queue(
         )
 
 
+def describe_version(version: MinutesVersion) -> str:
+    """Return "Protokollet från sammanträdet den …", or the same for a § signed at once."""
+    return capfirst(f"{_describe_minutes(version)} från {_describe_meeting(version.meeting)}")
+
+
 def _describe_minutes(version: MinutesVersion) -> str:
     if version.paragraph_id is None:
         return "protokollet"
@@ -163,11 +172,8 @@ def _build_editor_url(meeting: Meeting) -> str:
     return settings.absolute_url(f"/sammantraden/{meeting.day.slug}/protokoll/skriv")
 
 
-def _issue_signing_link(
-    session: Session, actor: Actor | None, version: MinutesVersion, person_id: int
-) -> str:
-    """Issue a signer's personal entry link to the page where the version is signed."""
-    target = f"/sammantraden/{version.meeting.day.slug}/justering"
+def build_signing_path(version: MinutesVersion) -> str:
+    path = f"/sammantraden/{version.meeting.day.slug}/justering"
     if version.paragraph_id is not None:
-        target += f"/paragraf/{version.data['paragrafer'][0]['tal']}"
-    return entry_links.issue_link(session, actor=actor, person_id=person_id, target=target)
+        path += f"/paragraf/{version.data['paragrafer'][0]['tal']}"
+    return path

@@ -195,7 +195,7 @@ def _select_waiting() -> db.Statement:
             Person.name.label("name"),
             Person.email,
             reminded.label("reminded_on"),
-            MinutesVersion.frozen_at,
+            Signer.id.label("signer_id"),
         )
         .join(Person, Person.id == Signer.person_id)
         .where(Attestation.id.is_(None))

@@ -2,15 +2,14 @@
 
 from flask import Flask
 
-from app.association.organisation.services.features import unless_hidden
+from app.association.reminders.services import urgently_awaited
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
-from app.kernel.jobs import worker
 from app.meetings.agenda.services import workspace_panels
 from app.meetings.minutes import services as minutes
 from app.meetings.review import domain, routes, services
 from app.meetings.review.routes import drafts as draft_pages
-from app.meetings.review.services import drafts
+from app.meetings.review.services import drafts, reminders
 
 
 def init_app(app: Flask) -> None:
@@ -20,4 +19,4 @@ def init_app(app: Flask) -> None:
     minutes.paragraph_leaving.subscribe(drafts.on_paragraph_removed)
     workspace_panels.subscribe(routes.build_review_panel)
     tasks.subscribe(routes.list_review_tasks)
-    worker.periodic_tasks.subscribe(unless_hidden(services.send_due_reminders))
+    urgently_awaited.subscribe(reminders.list_awaited)

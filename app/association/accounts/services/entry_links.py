@@ -59,13 +59,15 @@ def issue_link(session: Session, *, actor: Actor | None, person_id: int, target:
     return render_text("association/accounts/email/_first_login.txt", link=link)
 
 
-def issue_link_by_address(session: Session, *, email: str, target: str) -> str:
+def issue_link_by_address(
+    session: Session, *, email: str, target: str, actor: Actor | None = None
+) -> str:
     """Issue a link for the sole holder of an address; otherwise return the plain URL."""
     address = domain.normalize_email(email)
     owners = session.scalars(select(Person.id).where(func.lower(Person.email) == address)).all()
     if len(owners) != 1:
         return absolute_url(target)
-    return issue_link(session, actor=None, person_id=owners[0], target=target)
+    return issue_link(session, actor=actor, person_id=owners[0], target=target)
 
 
 def find_link(session: Session, token: str) -> EntryLink | None:

@@ -22,7 +22,8 @@ A package only lists what it is waiting for::
 
 It lists only what is still missing. ``build_email`` is called with today's date, and only when a
 reminder is sent. The worker sends reminders on working days, never at night and never twice, and
-the office follows them at ``/paminnelser``.
+the office follows them at ``/paminnelser``. Subscribe to ``urgently_awaited`` instead if the
+reminders must also go out on days off.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -39,20 +40,18 @@ from app.association.reminders import queries
 from app.association.reminders.domain import (
     DEFAULT_DAY_OFFSETS,
     Key,
-    compute_next_reminder_day,
-    is_reminder_due,
+    ReminderPlan,
 )
 from app.association.reminders.models import Reminder, StoppedReminder
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.days import is_office_hours
+from app.kernel.core.days import is_office_hours, is_too_early_to_remind
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import filter_shown
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.kernel.database.audit_log import HasIdentity
-from app.kernel.mail.outbox import queue_mail
-from app.kernel.mail.templating import Email, format_body, queue_rendered, render_email, render_text
+from app.kernel.mail.templating import Email, queue_rendered
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,70 +90,80 @@ class Awaited:
     def key(self) -> Key:
         return Key(self.subject.__tablename__, self.subject.id, self.part)
 
+    @property
+    def sort_key(self) -> tuple[date, str, Key]:
+        return self.due_on, self.title, self.key
+
 
 awaited: Hook[[Session, date], Sequence[Awaited]] = Hook()
 """Subscribers return the items that are awaited today."""
+urgently_awaited: Hook[[Session, date], Sequence[Awaited]] = Hook()
+"""The same for what board members must do within days, such as signing the minutes."""
 
 
 @dataclass(frozen=True, slots=True)
 class AwaitedState:
-    """An awaited item with its last and next reminder days, and whether they are stopped."""
+    """An awaited item with the plan of its reminders, and whether they are stopped."""
 
     awaited: Awaited
-    last: date | None
-    next: date | None
+    plan: ReminderPlan
     stopped: bool
+
+    @property
+    def last(self) -> date | None:
+        """The day of the latest reminder."""
+        return self.plan.last_sent_on
+
+    @property
+    def next(self) -> date | None:
+        """The day of the next automatic reminder."""
+        return None if self.stopped else self.plan.find_next_day(clock.today())
 
 
 def list_awaited_states(session: Session) -> list[AwaitedState]:
     """List every awaited item with its reminder state, earliest due date first."""
-    today = clock.today()
-    last, stopped = queries.map_last_reminder_days(session), queries.get_stopped_keys(session)
-    subscribers = filter_shown(awaited, get_hidden_features(session))
+    states = [*_load_states(session, is_urgent=True), *_load_states(session, is_urgent=False)]
+    return sorted(states, key=lambda state: state.awaited.sort_key)
+
+
+def _load_states(session: Session, *, is_urgent: bool) -> list[AwaitedState]:
+    hook = urgently_awaited if is_urgent else awaited
     pending_items = [
-        pending for list_awaited in subscribers for pending in list_awaited(session, today)
+        pending
+        for list_awaited in filter_shown(hook, get_hidden_features(session))
+        for pending in list_awaited(session, clock.today())
     ]
+    if not pending_items:
+        return []
+    last, stopped = queries.map_last_reminder_days(session), queries.get_stopped_keys(session)
     return [
         AwaitedState(
             pending,
-            last.get(pending.key),
-            None
-            if pending.key in stopped
-            else _compute_next_day(pending, last.get(pending.key), today),
+            ReminderPlan(
+                pending.days, pending.since, pending.due_on, last.get(pending.key), is_urgent
+            ),
             pending.key in stopped,
         )
-        for pending in sorted(
-            pending_items, key=lambda pending: (pending.due_on, pending.title, pending.key)
-        )
+        for pending in sorted(pending_items, key=lambda pending: pending.sort_key)
     ]
 
 
-def _compute_next_day(pending: Awaited, last_sent_on: date | None, today: date) -> date | None:
-    return compute_next_reminder_day(
-        pending.days,
-        since=pending.since,
-        due_on=pending.due_on,
-        last_sent_on=last_sent_on,
-        today=today,
-    )
-
-
 def send_due_reminders(session: Session) -> None:
-    """Send the due, unstopped reminders, in office hours only. Run by the worker."""
-    if not is_office_hours(clock.now()):
-        return
-    today = clock.today()
-    for state in list_awaited_states(session):
-        pending = state.awaited
-        is_due = is_reminder_due(
-            pending.days,
-            since=pending.since,
-            due_on=pending.due_on,
-            last_sent_on=state.last,
-            today=today,
-        )
-        if is_due and not state.stopped:
-            _send_reminder(session, None, pending)
+    """Send the ordinary reminders that are due, in office hours only. Run by the worker."""
+    if is_office_hours(clock.now()):
+        _send_due(session, _load_states(session, is_urgent=False))
+
+
+def send_urgent_reminders(session: Session) -> None:
+    """Send the urgent reminders that are due, from the morning of any day. Run by the worker."""
+    if not is_too_early_to_remind(clock.now()):
+        _send_due(session, _load_states(session, is_urgent=True))
+
+
+def _send_due(session: Session, states: Sequence[AwaitedState]) -> None:
+    for state in states:
+        if not state.stopped and state.plan.is_due(clock.today()):
+            send_reminder(session, None, state.awaited)
 
 
 def _get_awaited_states(session: Session, keys: Sequence[Key]) -> list[AwaitedState]:
@@ -177,7 +186,7 @@ def send_reminders(session: Session, *, actor: Actor, keys: Sequence[Key]) -> in
     ]
     if not unsent:
         raise DomainError("reminder.sent_today")
-    email_count = sum(_send_reminder(session, actor, pending) for pending in unsent)
+    email_count = sum(send_reminder(session, actor, pending) for pending in unsent)
     if not email_count:
         raise DomainError("reminder.no_address")
     return email_count
@@ -188,12 +197,19 @@ def queue_reminder_email(
     reminder: ReminderEmail,
     subject: HasIdentity,
     attachments: Sequence[dict[str, str]] = (),
+    *,
+    actor: Actor | None = None,
 ) -> list[str]:
-    """Queue an e-mail once per address, with any link to ``page``; return the names."""
+    """Queue an e-mail once per address, with any link to ``page``; return the names.
+
+    A link that creates a login is logged as ``actor``'s invitation.
+    """
     names_by_email = {email.lower(): name for name, email in reminder.people if email}
     sender = get_sender_name(session)
     for address, name in names_by_email.items():
-        link = reminder.page and issue_link_by_address(session, email=address, target=reminder.page)
+        link = reminder.page and issue_link_by_address(
+            session, actor=actor, email=address, target=reminder.page
+        )
         email = reminder.email.with_paragraphs(reminder.personal.get(address, ""), link)
         queue_rendered(
             session,
@@ -208,24 +224,30 @@ def queue_reminder_email(
     return list(names_by_email.values())
 
 
-def _send_reminder(session: Session, actor: Actor | None, pending: Awaited) -> int:
-    """Queue, record and audit a reminder; return the number of recipients, maybe 0."""
+def send_reminder(session: Session, actor: Actor | None, pending: Awaited) -> int:
+    """Queue and log a reminder, due or not; return the number of recipients, maybe 0.
+
+    Only the day's first reminder about an item is listed on the page of reminders.
+    """
     today = clock.today()
     email = pending.build_email(today)
-    recipient_names = queue_reminder_email(session, email, pending.filed_under or pending.subject)
+    recipient_names = queue_reminder_email(
+        session, email, pending.filed_under or pending.subject, actor=actor
+    )
     if not recipient_names:
         return 0
-    session.add(
-        Reminder(
-            **pending.key._asdict(),
-            sent_on=today,
-            sent_at=clock.now(),
-            sent_by=actor.name if actor else audit_log.SYSTEM_NAME,
-            people=", ".join(recipient_names),
-            heading=email.email.subject,
-            text=email.email.text,
+    if not queries.was_reminded_on(session, pending.key, today):
+        session.add(
+            Reminder(
+                **pending.key._asdict(),
+                sent_on=today,
+                sent_at=clock.now(),
+                sent_by=actor.name if actor else audit_log.SYSTEM_NAME,
+                people=", ".join(recipient_names),
+                heading=email.email.subject,
+                text=email.email.text,
+            )
         )
-    )
     if pending.on_reminded:
         pending.on_reminded(clock.now())
     _record_audit(

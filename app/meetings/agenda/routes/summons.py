@@ -30,7 +30,7 @@ from app.meetings.agenda.queries.by_link import list_link_reader_ids, list_perso
 from app.meetings.agenda.queries.meetings import RecipientRow
 from app.meetings.agenda.queries.sent import find_sent_papers
 from app.meetings.agenda.routes import get_authorized_meeting, pages, parts
-from app.meetings.agenda.services import by_link, resending, summoning
+from app.meetings.agenda.services import by_link, reminders, resending, summoning
 from app.meetings.agenda.services.replying import build_reply_url
 from app.meetings.packets import routes as packet_routes
 
@@ -102,7 +102,7 @@ def remind_unopened(day: date) -> ViewResponse:
     meeting = get_authorized_meeting(day, PLAN_MEETINGS)
     enabled = request.form.get("wanted") == "1"
     with db.transaction() as session:
-        summoning.set_reminder(session, actor=require_actor(), meeting=meeting, enabled=enabled)
+        reminders.set_reminder(session, actor=require_actor(), meeting=meeting, enabled=enabled)
     message = "Påminnelsen är påslagen." if enabled else "Påminnelsen är avstängd."
     return flash_and_redirect(message, "meetings.summons", day=day)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import logging
 from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import replace
-from datetime import date, datetime, time, timedelta
+from datetime import date, datetime, time
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -24,10 +24,8 @@ from app.documents.screening import services as screening
 from app.documents.word import Rendered
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.days import is_too_early_to_remind
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
-from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log, db
 from app.kernel.mail.outbox import messages_about
 from app.kernel.text.swedish import pluralize
@@ -43,10 +41,9 @@ from app.meetings.agenda.models import (
     SummonsOpening,
     SummonsRecipient,
 )
-from app.meetings.agenda.notifications import REMINDER_SUBJECT_TYPE, Mailing
+from app.meetings.agenda.notifications import Mailing
 from app.meetings.agenda.queries import agenda, sending
-from app.meetings.agenda.queries.meetings import Convenee, RecipientRow
-from app.meetings.agenda.queries.sent import is_moved
+from app.meetings.agenda.queries.meetings import Convenee
 from app.meetings.agenda.services import by_link
 from app.meetings.agenda.services.agenda import (
     begin_agenda,
@@ -484,79 +481,6 @@ def cancel_meeting(
 MEETING_PATH = "/sammantraden/{day}"
 
 _record_audit = audit_log.Recorder("meeting")
-
-
-def set_reminder(session: Session, *, actor: Actor | None, meeting: Meeting, enabled: bool) -> None:
-    """Turn on or off the e-mail reminder to people who have not opened the summons."""
-    if meeting.remind_unopened is enabled:
-        return
-    meeting.remind_unopened = enabled
-    verb = "slog på" if enabled else "slog av"
-    sentence = f"{verb} påminnelsen till dem som inte har öppnat kallelsen"
-    _record_audit(session, actor, meeting, "reminder", sentence)
-
-
-def remind_unopened(session: Session) -> None:
-    """Send the due reminders to people who have not opened a summons; run by the worker.
-
-    Safe to run again: nobody is reminded twice about the same meeting.
-    """
-    if is_too_early_to_remind(clock.now()):
-        return
-    today = clock.today()
-    reminder_days = organisation_queries.get_charter(session).summons_reminder_days
-    tomorrow, last_day = today + timedelta(days=1), today + timedelta(days=reminder_days)
-    for meeting in sending.list_meetings_to_remind(session, first=tomorrow, last=last_day):
-        _send_reminders(session, meeting)
-
-
-def _send_reminders(session: Session, meeting: Meeting) -> None:
-    """Lock the meeting and remind those who have not opened its summons.
-
-    Nothing is sent if the summons went outside Klubba, or the meeting has been moved since.
-    """
-    queries.lock_meeting(session, meeting.id)
-    summons = queries.find_last_summons_with_document(session, meeting.id)
-    if summons is None or summons.outside:
-        return
-    if is_moved(meeting, summons):  # the reminder would name the wrong day
-        return
-    link = absolute_url(MEETING_PATH.format(day=meeting.day.slug))
-    people = list(
-        _iter_people_to_remind(session, meeting, sending.list_deliveries(session, summons.id))
-    )
-    own_links = by_link.map_personal_links(session, meeting)
-    for person in people:
-        personal_link = own_links.get(person.person_id, link)
-        notifications.queue_reminder(
-            session, meeting=meeting, summons=summons, person=person, link=personal_link
-        )
-    if people:
-        count_text = pluralize(len(people), "en person", "personer")
-        sentence = f"påminde {count_text} som inte hade öppnat kallelsen"
-        _record_audit(session, None, meeting, "reminded", sentence)
-
-
-def _iter_people_to_remind(
-    session: Session, meeting: Meeting, rows: Iterable[RecipientRow]
-) -> Iterable[Convenee]:
-    """Yield the convened people who have not opened the summons or been reminded before."""
-    reminded_addresses = {
-        message.recipient
-        for message in messages_about(
-            session, subject_type=REMINDER_SUBJECT_TYPE, subject_id=meeting.id
-        )
-    }
-    convened = sending.load_convened(session, meeting)
-    expected = (*convened.regulars, *convened.substitutes, *convened.others)
-    unopened_ids = {row.person_id for row in rows if row.opened_at is None}
-    for person in expected:
-        if (
-            person.person_id in unopened_ids
-            and person.email
-            and person.email not in reminded_addresses
-        ):
-            yield person
 
 
 log = logging.getLogger(__name__)

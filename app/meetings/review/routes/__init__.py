@@ -39,6 +39,7 @@ from app.meetings.minutes.policies import (
 from app.meetings.review import domain, queries, services
 from app.meetings.review.forms import CommentForm, RefusalForm
 from app.meetings.review.models import ReviewComment
+from app.meetings.review.services.reminders import remind_signer
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -126,9 +127,7 @@ def remind(day: date, version_id: int, person_id: int) -> ViewResponse:
     """Send a signer a reminder with a new link, for instance after the address was corrected."""
     version = _get_version_or_404(day, version_id, REMIND_SIGNERS)
     with db.transaction() as session:
-        email = services.remind_signer(
-            session, actor=require_actor(), version=version, person_id=person_id
-        )
+        email = remind_signer(session, actor=require_actor(), version=version, person_id=person_id)
     return flash_and_redirect(f"Påminnelsen skickas till {email}.", "signing.attestation", day=day)
 
 

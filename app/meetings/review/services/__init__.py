@@ -1,9 +1,8 @@
-"""Services of the review before signing: read, comment, mark ready, send back, remind."""
+"""Services of the review before signing: read, comment, mark ready, send back."""
 
 from __future__ import annotations
 
 import logging
-from datetime import date
 from typing import TYPE_CHECKING
 
 from sqlalchemy.exc import IntegrityError, OperationalError
@@ -12,20 +11,13 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.days import is_too_early_to_remind
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
-from app.meetings.minutes.domain.freezing import attestation_dates
 from app.meetings.review import models, notifications, queries
-from app.meetings.review.domain import (
-    WaitingSigner,
-    compute_fingerprints,
-    is_reminder_due,
-    map_labels_by_place,
-)
+from app.meetings.review.domain import compute_fingerprints, map_labels_by_place
 
 if TYPE_CHECKING:
     from app.meetings.minutes.models import MinutesVersion
@@ -256,58 +248,3 @@ def record_reading_separately(session: Session, *, version: MinutesVersion, pers
     except (IntegrityError, OperationalError):
         # Another tab was first, or the database is busy: no reason to keep anybody from reading.
         log.warning("Det gick inte att notera att version %s har lästs.", version.id)
-
-
-def send_due_reminders(session: Session) -> None:
-    """E-mail the reminders that are due to people who have not signed; for the worker (K7).
-
-    Safe to run again: nobody gets two e-mails about the same version on one day.
-    """
-    if is_too_early_to_remind(clock.now()):
-        return
-    charter, today = organisation.get_charter(session), clock.today()
-    for signer in queries.list_waiting_signers(session):
-        if is_reminder_due(signer, attestation_dates(signer.over_on, charter), today):
-            _send_scheduled_reminder(session, signer, today)
-
-
-def _send_scheduled_reminder(session: Session, signer: WaitingSigner, today: date) -> None:
-    """Queue and log a signer's reminder, and record it so that it is not sent again."""
-    version = minutes.get_version(session, signer.version_id)
-    session.add(
-        models.ReviewReminder(
-            minutes_version_id=version.id, person_id=signer.person_id, sent_on=today
-        )
-    )
-    _queue_reminder(session, None, version, signer.person_id, (signer.name, signer.email))
-
-
-def remind_signer(
-    session: Session, *, actor: Actor, version: MinutesVersion, person_id: int
-) -> str:
-    """Remind one signer now, at their current e-mail address, and return that address.
-
-    Raises:
-        DomainError: the version does not wait for this person, or there is no address.
-    """
-    signer = next((row for row in version.waiting if row.person_id == person_id), None)
-    if signer is None or not is_open(version):
-        raise DomainError("review.not_awaited")
-    email = queries.map_signer_emails(session, version.id)[person_id]
-    if not email:
-        raise DomainError("review.no_address", name=signer.name)
-    _queue_reminder(session, actor, version, person_id, (signer.name, email))
-    return email
-
-
-def _queue_reminder(
-    session: Session,
-    actor: Actor | None,
-    version: MinutesVersion,
-    person_id: int,
-    recipient: tuple[str, str],
-) -> None:
-    notifications.queue_reminder(session, actor, version, person_id, recipient)
-    _record_audit(
-        session, actor, version.meeting, "reminded", f"påminde {recipient[0]} om justeringen"
-    )

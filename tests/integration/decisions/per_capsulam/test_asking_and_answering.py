@@ -12,6 +12,7 @@ from app.association.accounts.domain import Purpose
 from app.association.accounts.services import factors, passkeys
 from app.association.organisation.models import Setting
 from app.association.register import queries as register
+from app.association.reminders.services import send_urgent_reminders
 from app.decisions.per_capsulam import queries, services
 from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState, hash_question
 from app.decisions.per_capsulam.services import QuestionFacts
@@ -251,13 +252,15 @@ def test_non_responders_are_reminded_once_and_then_the_question_lapses(
 ):
     for user in world.board_users[0:3]:
         submit_answer(user, sent_question)
-    services.watch_deadlines(db_session)
+    send_urgent_reminders(db_session)
     clock.stop("2017-02-20T06:00")
-    services.watch_deadlines(db_session)
+    send_urgent_reminders(db_session)
     assert len(outbox()) == 5
     clock.stop("2017-02-20T08:00")
-    services.watch_deadlines(db_session)
-    services.watch_deadlines(db_session)
+    send_urgent_reminders(db_session)
+    send_urgent_reminders(db_session)
+    clock.stop("2017-02-21T08:00")
+    send_urgent_reminders(db_session)
     assert [mail.heading for mail in outbox()[5:]] == [
         f"Påminnelse om beslut per capsulam, svara senast 22 februari: {sent_question.heading}"
     ] * 2

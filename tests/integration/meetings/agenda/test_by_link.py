@@ -17,6 +17,7 @@ from app.association.organisation.models import Seat
 from app.association.organisation.services import change_settings
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.reminders.services import send_urgent_reminders
 from app.documents.files import services as files
 from app.documents.screening.services.scanning import scan_next_file
 from app.kernel.core import clock as time
@@ -26,6 +27,7 @@ from app.meetings.agenda.domain.by_link import MAX_PACKET_BYTES
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.replies import get_reply
 from app.meetings.agenda.services import agenda, annexes, by_link, planning, summoning
+from app.meetings.agenda.services.reminders import set_reminder
 from app.meetings.packets import services as packets
 from app.meetings.packets.models import Packet
 from app.meetings.packets.services import making
@@ -59,7 +61,7 @@ def add(db_session, director, meeting):
 
 def get_papers_link(outbox, user):
     last_email = [email for email in outbox() if email.recipient == user.person.email][-1]
-    return urlsplit(re.search(r"Läs handlingarna: (\S+)", last_email.body)[1]).path
+    return urlsplit(re.search(r"Läs handlingarna(?: här)?:\s+(\S+)", last_email.body)[1]).path
 
 
 def test_link_hides_secret_unscreened_and_unsent_papers(
@@ -150,13 +152,13 @@ def test_reminder_links_to_a_page_with_the_reply_form_and_any_new_date(
     make.send_summons(db_session, world, meeting)
     link = get_papers_link(outbox, world.chair)
     world.chair.person.email = "rattad@klubba.example"
-    summoning.set_reminder(db_session, actor=director, meeting=meeting, enabled=True)
+    set_reminder(db_session, actor=director, meeting=meeting, enabled=True)
     clock.stop("2017-02-21T12:00")
     meeting.held_on, before = date(2017, 2, 23), len(outbox())
-    summoning.remind_unopened(db_session)
+    send_urgent_reminders(db_session)
     assert len(outbox()) == before  # No reminder about an outdated date.
     meeting.held_on = date(2017, 2, 24)
-    summoning.remind_unopened(db_session)
+    send_urgent_reminders(db_session)
     assert "Du har inte öppnat den" in outbox()[-1].body
     assert client.get(link).status_code == 410  # it went to the former address
     link = get_papers_link(outbox, world.chair)

@@ -9,6 +9,7 @@ from sqlalchemy import func, select
 from sqlalchemy.exc import OperationalError
 
 from app.association.organisation.models import Seat
+from app.association.reminders.services import send_urgent_reminders
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.jobs import worker
@@ -17,6 +18,7 @@ from app.meetings.agenda.models import SummonsOpening
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.agenda import list_item_entities
 from app.meetings.agenda.services import agenda, summoning
+from app.meetings.agenda.services.reminders import REMINDER_SUBJECT_TYPE, set_reminder
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
 
@@ -197,7 +199,7 @@ class TestReminder:
     ):
         world.board_users[9].person.email = ""
         summons = make.send_summons(db_session, world, seed)
-        summoning.set_reminder(db_session, actor=director, meeting=seed, enabled=True)
+        set_reminder(db_session, actor=director, meeting=seed, enabled=True)
         member.get(f"{DAY}/kallelse")
         informed = {p.email for p in sending.load_convened(db_session, seed).for_information}
         waiting = {
@@ -207,11 +209,11 @@ class TestReminder:
         }
 
         def reminders():
-            return [m for m in outbox() if m.subject_type == summoning.REMINDER_SUBJECT_TYPE]
+            return [m for m in outbox() if m.subject_type == REMINDER_SUBJECT_TYPE]
 
         for early in ("2017-02-20T12:00", "2017-02-21T06:30"):
             clock.stop(early)
-            summoning.remind_unopened(db_session)
+            send_urgent_reminders(db_session)
         assert reminders() == []
 
         clock.stop("2017-02-21T07:30")
@@ -229,9 +231,9 @@ class TestReminder:
         assert "fredag den 24 februari 2017 kl. 09.00–15.00 finns att läsa" in first.body
         assert "/sammantraden/2017-02-24\n" in first.body
         sentences = db_session.scalars(
-            select(AuditEntry.sentence).where(AuditEntry.action == "meeting.reminded")
+            select(AuditEntry.sentence).where(AuditEntry.action == "reminder.sent")
         ).all()
-        assert sentences == [f"påminde {len(waiting)} personer som inte hade öppnat kallelsen"]
+        assert sentences == [f"påminde {len(waiting)} personer om att öppna kallelsen"]
 
     @pytest.mark.parametrize("case", ["off", "cancelled", "over", "not sent", "no document"])
     def test_no_reminder_without_reason(
@@ -241,13 +243,13 @@ class TestReminder:
             seed.state = MeetingState.SUMMONED
         elif case != "not sent":
             make.send_summons(db_session, world, seed)
-        summoning.set_reminder(db_session, actor=director, meeting=seed, enabled=case != "off")
+        set_reminder(db_session, actor=director, meeting=seed, enabled=case != "off")
         if case == "cancelled":
             summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
         before = len(outbox())
 
         clock.stop("2017-02-24T08:00" if case == "over" else "2017-02-23T08:00")
-        summoning.remind_unopened(db_session)
+        send_urgent_reminders(db_session)
 
         assert len(outbox()) == before
 
@@ -255,7 +257,7 @@ class TestReminder:
         self, db_session, world, director, seed, clock, outbox
     ):
         summons = make.send_summons(db_session, world, seed)
-        summoning.set_reminder(db_session, actor=director, meeting=seed, enabled=True)
+        set_reminder(db_session, actor=director, meeting=seed, enabled=True)
         last = world.board_users[4].person_id
         for row in sending.list_deliveries(db_session, summons.id):
             if row.person_id != last:
@@ -267,29 +269,27 @@ class TestReminder:
                     )
                 )
         clock.stop("2017-02-22T08:00")
-        summoning.remind_unopened(db_session)
+        send_urgent_reminders(db_session)
 
-        (reminder,) = [m for m in outbox() if m.subject_type == summoning.REMINDER_SUBJECT_TYPE]
+        (reminder,) = [m for m in outbox() if m.subject_type == REMINDER_SUBJECT_TYPE]
         assert reminder.recipient == world.board_users[4].person.email
         assert (
             db_session.scalars(
-                select(AuditEntry.sentence).where(AuditEntry.action == "meeting.reminded")
+                select(AuditEntry.sentence).where(AuditEntry.action == "reminder.sent")
             ).one()
-            == "påminde en person som inte hade öppnat kallelsen"
+            == "påminde en person om att öppna kallelsen"
         )
 
     def test_former_member_is_not_reminded(self, db_session, world, director, seed, clock, outbox):
         make.send_summons(db_session, world, seed)
-        summoning.set_reminder(db_session, actor=director, meeting=seed, enabled=True)
+        set_reminder(db_session, actor=director, meeting=seed, enabled=True)
         person = world.board_users[4].person
         seat = db_session.scalars(select(Seat).where(Seat.person_id == person.id)).one()
         seat.valid_to = date(2017, 2, 20)
         db_session.flush()
         clock.stop("2017-02-22T08:00")
-        summoning.remind_unopened(db_session)
+        send_urgent_reminders(db_session)
 
-        reminded = {
-            m.recipient for m in outbox() if m.subject_type == summoning.REMINDER_SUBJECT_TYPE
-        }
+        reminded = {m.recipient for m in outbox() if m.subject_type == REMINDER_SUBJECT_TYPE}
         assert world.board_users[3].person.email in reminded
         assert person.email not in reminded

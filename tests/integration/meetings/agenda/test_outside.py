@@ -7,11 +7,13 @@ from sqlalchemy import select
 
 from app.association.organisation.models import Seat
 from app.association.register.models import Record
+from app.association.reminders.services import send_urgent_reminders
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.services import agenda, summoning
+from app.meetings.agenda.services.reminders import set_reminder
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.services import writing
 from tests.factories import meetings as make
@@ -39,7 +41,7 @@ def test_the_recorded_day_decides_and_no_mail_follows(
     db_session, director, meeting, office_at, outbox, sent_on, late
 ):
     office = office_at("2017-02-23T10:00")
-    summoning.set_reminder(db_session, actor=director, meeting=meeting, enabled=True)
+    set_reminder(db_session, actor=director, meeting=meeting, enabled=True)
     assert [record_outside_summons(office, sent_on).status_code for _ in range(2)] == [303, 303]
 
     (summons,) = sending.list_summonses(db_session, meeting.id)
@@ -53,7 +55,7 @@ def test_the_recorded_day_decides_and_no_mail_follows(
         assert f"utanför Klubba {sent_on}, med post" in words
         assert "Skickad av" not in words
         assert "på papper" not in words.lower()
-    summoning.remind_unopened(db_session)
+    send_urgent_reminders(db_session)
     summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Snöstorm")
     assert len(sending.list_summonses(db_session, meeting.id)) == 1
     assert not outbox()

@@ -8,6 +8,7 @@ import pytest
 from sqlalchemy import delete, insert, select, update
 from sqlalchemy.exc import DBAPIError
 
+from app.association.reminders.services import send_urgent_reminders
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
@@ -103,7 +104,7 @@ def test_rule_k7_minutes_frozen_too_late_give_one_overdue_email(db_session, worl
     clock.stop(datetime(2016, 12, 3, 11, 0, tzinfo=UTC))
 
     freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
-    services.send_due_reminders(db_session)
+    send_urgent_reminders(db_session)
 
     assert len(list_review_emails(db_session)) == 3
     assert (
@@ -112,7 +113,7 @@ def test_rule_k7_minutes_frozen_too_late_give_one_overdue_email(db_session, worl
     )
     assert "Justera senast" not in list_review_emails(db_session)[0].body
     clock.stop(datetime(2016, 12, 9, 11, 0, tzinfo=UTC))
-    services.send_due_reminders(db_session)
+    send_urgent_reminders(db_session)
     assert len(list_review_emails(db_session, "Påminnelse")) == 3
 
 
@@ -297,12 +298,12 @@ def test_rule_k7_reminders_begin_on_day_ten_and_nobody_gets_two_the_same_day(
     def reminded_on(month, number, hour=11):
         clock.stop(datetime(2016, month, number, hour, 0, tzinfo=UTC))
         for _ in range(2):
-            services.send_due_reminders(db_session)
+            send_urgent_reminders(db_session)
         db_session.flush()
         return [email.recipient for email in list_review_emails(db_session, "Påminnelse")]
 
     clock.stop(day)
-    services.send_due_reminders(db_session)
+    send_urgent_reminders(db_session)
     attester = world.board_users[2].person.email
     assert list_review_emails(db_session, "Påminnelse") == []
     assert reminded_on(11, 28, hour=3) == []  # nobody is woken

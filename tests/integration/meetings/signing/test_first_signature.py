@@ -13,10 +13,10 @@ from app.association.accounts.domain import compute_totp_counter
 from app.association.accounts.models import Person, User
 from app.association.accounts.services.send_check import check_before_send
 from app.association.accounts.services.strong import compute_totp_code
+from app.association.reminders.services import send_urgent_reminders
 from app.kernel.core.clock import now
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.services import freezing
-from app.meetings.review import services as review
 from tests.factories import cycle
 from tests.support.second_factor import enrol
 
@@ -137,7 +137,7 @@ def test_link_expires_with_time_or_email_change_and_a_reminder_renews_it(
 ):
     first = newest_link(chair_id)
     clock.move(days=14)
-    review.send_due_reminders(db_session)
+    send_urgent_reminders(db_session)
     second = newest_link(chair_id)
 
     assert [client.get(link).status_code for link in (first, second)] == [410, 200]

@@ -7,9 +7,8 @@ from datetime import date, datetime, timedelta
 import pytest
 
 from app.association.reminders.domain import (
-    compute_next_reminder_day,
+    ReminderPlan,
     is_digest_due,
-    is_reminder_due,
 )
 
 ASKED, DUE = date(2017, 2, 15), date(2017, 3, 1)
@@ -18,7 +17,7 @@ DAYS = (-3, 2)
 
 
 def due(today: date, last: date | None = None, since: date = ASKED) -> bool:
-    return is_reminder_due(DAYS, since=since, due_on=DUE, last_sent_on=last, today=today)
+    return ReminderPlan(DAYS, since, DUE, last).is_due(today)
 
 
 @pytest.mark.parametrize(
@@ -45,14 +44,21 @@ def test_no_reminder_right_after_the_request_or_a_manual_reminder():
 
 def test_next_reminder_day_is_a_working_day():
     def coming(today, last=None):
-        return compute_next_reminder_day(
-            DAYS, since=ASKED, due_on=DUE, last_sent_on=last, today=today
-        )
+        return ReminderPlan(DAYS, ASKED, DUE, last).find_next_day(today)
 
     assert coming(ASKED) == date(2017, 2, 27)  # the 26th is a Sunday
     assert coming(BEFORE) == date(2017, 2, 27)
     assert coming(DUE, last=date(2017, 2, 27)) == AFTER
     assert coming(AFTER, last=AFTER) is None
+
+
+def test_urgent_reminders_go_on_days_off_and_on_consecutive_days():
+    monday = BEFORE + timedelta(days=1)
+
+    def coming(last):
+        return ReminderPlan((-3, -2), ASKED, DUE, last, is_urgent=True).find_next_day(BEFORE)
+
+    assert [coming(last) for last in (None, BEFORE, monday)] == [BEFORE, monday, None]
 
 
 def test_arrivals_close_in_time_are_batched_into_one_notification():

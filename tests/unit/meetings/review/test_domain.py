@@ -4,22 +4,19 @@ from __future__ import annotations
 
 from datetime import date, timedelta
 
-import pytest
-
 from app.association.organisation.domain import Charter
+from app.association.reminders.domain import ReminderPlan
 from app.documents.word import parse_prose
 from app.kernel.text.swedish import join_words
 from app.meetings.minutes.domain.freezing import attestation_dates
 from app.meetings.review.domain import (
     FRONT,
-    WaitingSigner,
     compute_fingerprints,
     describe_changed_places,
     diff_part,
     extract_texts,
-    is_reminder_due,
-    latest_reminder_day,
     list_changed_places,
+    list_reminder_offsets,
     map_labels_by_place,
     map_parts_by_place,
 )
@@ -119,43 +116,27 @@ def test_the_old_and_the_new_wording_are_marked_word_by_word():
     assert len(diff_part(58, None, ROW)) == len(extract_texts(58, ROW))
 
 
-@pytest.mark.parametrize(
-    ("today", "planned"),
-    [
-        (date(2026, 11, 11), None),
-        (date(2026, 11, 12), date(2026, 11, 12)),
-        (date(2026, 11, 14), date(2026, 11, 12)),
-        (date(2026, 11, 15), date(2026, 11, 15)),
-        (date(2026, 11, 16), date(2026, 11, 16)),
-        (date(2026, 11, 17), date(2026, 11, 17)),
-        (date(2026, 11, 22), date(2026, 11, 17)),
-        (date(2026, 11, 23), date(2026, 11, 23)),
-        (date(2026, 12, 1), date(2026, 11, 30)),
-    ],
-)
-def test_rule_k7_reminders_come_from_day_ten_at_the_end_and_then_once_a_week(today, planned):
-    assert latest_reminder_day(DATES, today) == planned
+def list_days_reminded(dates, frozen_on, days):
+    """Play the days from freezing on, and return those with a reminder, counted from HELD."""
+    sent = []
+    for today in (frozen_on + timedelta(days=number) for number in range(days)):
+        offsets, last = list_reminder_offsets(dates, today), sent[-1] if sent else None
+        plan = ReminderPlan(offsets, frozen_on, dates.last_day, last, is_urgent=True)
+        assert plan.find_next_day(today) >= today  # they never end
+        if plan.is_due(today):
+            sent.append(today)
+    return [(day - HELD).days for day in sent]
+
+
+def test_rule_k7_reminders_come_from_day_ten_at_the_end_and_then_once_a_week():
+    assert list_days_reminded(DATES, HELD, 36) == [10, 13, 14, 15, 21, 28, 35]
+
+
+def test_rule_k7_nobody_is_reminded_on_the_day_of_freezing_or_for_days_before_it():
+    assert list_days_reminded(DATES, HELD + timedelta(days=14), 8) == [15, 21]
 
 
 def test_rule_k7_a_short_time_reminds_no_earlier_than_it_begins():
-    short = attestation_dates(HELD, Charter(attestation_days=1, attestation_reminder_days=1))
+    short = attestation_dates(HELD, Charter(attestation_days=2, attestation_reminder_days=2))
 
-    assert latest_reminder_day(short, HELD) is None
-    assert latest_reminder_day(short, HELD + timedelta(days=1)) == HELD + timedelta(days=1)
-
-
-def build_waiting_signer(email="bo@alvbygden.example", reminded_on=None):
-    return WaitingSigner(1, HELD, HELD, None, 2, "Bo Almqvist", email, reminded_on)
-
-
-def test_rule_k7_nobody_is_reminded_twice_for_the_same_day_or_without_an_address():
-    first = DATES.remind_on
-
-    assert is_reminder_due(build_waiting_signer(), DATES, first)
-    assert not is_reminder_due(build_waiting_signer(reminded_on=first), DATES, first)
-    assert not is_reminder_due(
-        build_waiting_signer(reminded_on=first), DATES, first + timedelta(days=1)
-    )
-    assert is_reminder_due(build_waiting_signer(reminded_on=first), DATES, DATES.last_day)
-    assert not is_reminder_due(build_waiting_signer(email=""), DATES, first)
-    assert not is_reminder_due(build_waiting_signer(), DATES, HELD)
+    assert list_days_reminded(short, HELD, 10) == [2, 3, 9]

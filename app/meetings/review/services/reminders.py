@@ -1,0 +1,74 @@
+"""Reminders to those who have not signed the minutes (rule K7)."""
+
+from datetime import date, datetime
+from functools import partial
+
+from sqlalchemy.orm import Session
+
+from app.association.reminders.services import Awaited, send_reminder
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes.models import MinutesVersion
+from app.meetings.review import notifications, queries
+from app.meetings.review.domain import WaitingSigner, list_reminder_offsets
+from app.meetings.review.models import ReviewReminder
+
+
+def list_awaited(session: Session, today: date) -> list[Awaited]:
+    """List each signature that frozen minutes wait for."""
+    return [
+        _build_awaited(session, signer, today) for signer in queries.list_waiting_signers(session)
+    ]
+
+
+def remind_signer(
+    session: Session, *, actor: Actor, version: MinutesVersion, person_id: int
+) -> str:
+    """Remind one signer now, at their current e-mail address, and return that address.
+
+    This can be done again the same day, since the first reminder may have gone to a wrong address.
+
+    Raises:
+        DomainError: the version does not wait for this person, or there is no address.
+    """
+    waiting = {
+        (row.version_id, row.person_id): row for row in queries.list_waiting_signers(session)
+    }
+    signer = waiting.get((version.id, person_id))
+    if signer is None:
+        raise DomainError("review.not_awaited")
+    if not send_reminder(session, actor, _build_awaited(session, signer, clock.today())):
+        raise DomainError("review.no_address", name=signer.name)
+    return signer.email
+
+
+def _build_awaited(session: Session, signer: WaitingSigner, today: date) -> Awaited:
+    version = minutes.get_version(session, signer.version_id)
+    dates = minutes.get_attestation_dates(session, version.meeting_id)
+    return Awaited(
+        subject=version.meeting,
+        part=signer.signer_id,
+        title=notifications.describe_version(version),
+        thing="justeringen",
+        who=signer.name,
+        since=signer.reminded_on or clock.local_date(version.frozen_at),
+        due_on=dates.last_day,
+        days=list_reminder_offsets(dates, today),
+        place=notifications.build_signing_path(version),
+        build_email=partial(notifications.build_reminder, version, signer, dates),
+        filed_under=version,
+        on_reminded=partial(_record_reminder, session, signer),
+    )
+
+
+def _record_reminder(session: Session, signer: WaitingSigner, sent_at: datetime) -> None:
+    """Store the day under the person, whose extract of personal data lists it."""
+    day = clock.local_date(sent_at)
+    if signer.reminded_on != day:
+        session.add(
+            ReviewReminder(
+                minutes_version_id=signer.version_id, person_id=signer.person_id, sent_on=day
+            )
+        )
