@@ -3,7 +3,7 @@
 from flask import Flask
 from flask_login import LoginManager
 
-from app.association.accounts import cli, queries, routes, services
+from app.association.accounts import cli, queries, routes
 from app.association.accounts.domain import OWN_ACCOUNT, SENTENCES, outside
 from app.association.accounts.routes import account, answers, bindings, entry_links, people, visits
 from app.association.accounts.services import attempts, confirmations, providers, sessions, strong

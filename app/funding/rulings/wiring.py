@@ -2,14 +2,12 @@
 
 from flask import Flask
 
-from app.association.register import services as register
 from app.decisions.extracts.queries import applicant_contacts, applicant_letters
 from app.funding.applications import policies
 from app.funding.rulings import domain
 from app.funding.rulings.domain import frame as frame_rules
 from app.funding.rulings.queries import extracts
 from app.funding.rulings.routes import board, frame
-from app.funding.rulings.services import decisions
 from app.kernel.core import errors
 from app.kernel.http import menu
 

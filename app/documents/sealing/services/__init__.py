@@ -22,14 +22,14 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.hooks import Hook
-from app.kernel.core.settings import absolute_url, settings
+from app.kernel.core.settings import settings
 from app.kernel.core.state_machine import JobState, reset_attempts
 from app.kernel.database import audit_log
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.database.storage import StorageUnavailableError
 from app.kernel.health import checks, conditions
 from app.kernel.health.conditions import CheckResult, HealthState
-from app.kernel.mail.templating import Email, format_body, queue_rendered, render_email, render_text
+from app.kernel.mail.templating import render_text
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion

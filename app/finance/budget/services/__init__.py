@@ -21,12 +21,11 @@ from app.finance.budget.domain.plan import (
     BudgetItem,
     BudgetState,
 )
-from app.finance.budget.models import Budget, BudgetLine, BudgetYear, OwnForecast
+from app.finance.budget.models import Budget, BudgetLine, BudgetYear
 from app.finance.ledger.queries import map_committed_by_item
 from app.funding.ledger.domain.activities import build_project_activity
 from app.funding.payments.domain import require_no_personal_numbers
 from app.funding.rulings.queries import frame as frame_queries
-from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor

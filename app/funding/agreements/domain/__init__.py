@@ -1,6 +1,5 @@
 """Pure rules for agreements: states, default terms and checks before an offer."""
 
-import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
@@ -8,14 +7,12 @@ from datetime import date, timedelta
 from enum import StrEnum
 from typing import Protocol, TypeVar
 
-from app.association.register.domain.wording import format_as_subclause
 from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
 from app.funding.applications.domain.changes import Grant, Line, compute_difference, sum_by_year
 from app.funding.applications.domain.tailoring import Rhythm
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.core.state_machine import StateMachine, Transition
-from app.kernel.text.swedish import capfirst
 
 
 class AgreementState(StrEnum):

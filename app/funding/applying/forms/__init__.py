@@ -7,7 +7,7 @@ from pathlib import PurePath
 from typing import Any, Self
 
 from flask_wtf.file import FileField
-from wtforms import BooleanField, MultipleFileField, RadioField, SelectField
+from wtforms import BooleanField, RadioField, SelectField
 from wtforms.validators import InputRequired
 
 from app.documents.files.domain import ACCEPT, ALLOWED_TYPES_TEXT
@@ -21,14 +21,11 @@ from app.funding.applications.domain import (
 from app.funding.applications.domain.changes import TOPIC_WORDS, Topic
 from app.funding.applications.forms import NamedForm, NumbersForm
 from app.funding.applications.models import Call, Collaborator
-from app.kernel.core.errors import DomainError, format_error
-from app.kernel.database import editing
 from app.kernel.http import forms
 from app.kernel.http.forms import (
     DateField,
     Form,
     LongTextField,
-    RequiredPasswordField,
     TextField,
     UploadsField,
     ValidationError,

@@ -6,10 +6,9 @@ from datetime import date, timedelta
 from itertools import takewhile
 
 from sqlalchemy import ColumnElement, select
-from sqlalchemy.orm import Session, joinedload, selectinload
+from sqlalchemy.orm import Session, joinedload
 
 from app.association.register.models import Record, RecordFile
-from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.models import AgreementReport
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import InitiativeDirection, WriterPart

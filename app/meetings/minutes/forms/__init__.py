@@ -1,19 +1,12 @@
 """Forms for editing and freezing the minutes and for extracts, and shared field helpers."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from typing import Any, Self
 
-from wtforms import (
-    BooleanField,
-    FieldList,
-    HiddenField,
-    RadioField,
-    SelectField,
-    SelectMultipleField,
-)
+from wtforms import BooleanField, FieldList, HiddenField, SelectField
 from wtforms.utils import unset_value
 from wtforms.validators import InputRequired, Optional
-from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
+from wtforms.widgets import HiddenInput
 
 from app.association.register.domain.rulings import MatterStage, Verdict
 from app.kernel.database import db

@@ -18,7 +18,6 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.policies import READ_AGENDA, READ_MEETINGS
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.facts import ActKind, MinutesFacts, ParagraphFacts
-from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.policies import READ_MINUTES, WRITE_MINUTES
 
 if TYPE_CHECKING:

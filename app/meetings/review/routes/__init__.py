@@ -26,7 +26,6 @@ from app.meetings.agenda.domain import MeetingState, Panel, PanelLack
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.documents import build_signed_context
-from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import AttestationDates, attestation_dates
 from app.meetings.minutes.domain.terms import SIGNER_WORDS
 from app.meetings.minutes.policies import (

@@ -14,7 +14,6 @@ from app.association.accounts.services.strong import confirm_strongly
 from app.documents.files import queries as files
 from app.documents.files import services as file_services
 from app.documents.kinds import KINDS
-from app.documents.sealing import queries as sealing_queries
 from app.documents.sealing import services as sealing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -33,8 +32,7 @@ from app.meetings.signing.services.methods import check_scan
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
-    from app.documents.sealing.models import PdfExport
-    from app.meetings.minutes.models import Attestation, MinutesVersion, Signer
+    from app.meetings.minutes.models import Attestation, MinutesVersion
 
 record_audit = audit_log.Recorder("signing")
 

@@ -1,10 +1,9 @@
 """The state machine, permissions and error messages of a year document. Pure."""
 
-import re
-from collections.abc import Collection, Iterable
+from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import date
-from enum import Enum, StrEnum, auto
+from enum import StrEnum
 
 from app.finance.statements.domain import PaperKind
 from app.kernel.core.actor import Actor, Role, has_role, is_auditor, is_board, is_office, permission

@@ -9,7 +9,7 @@ from app.funding.figures.domain.prose import ProseField
 from app.kernel.core import clock
 from app.kernel.database import audit_log, db, editing
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.forms import ConfirmForm, Form, coerce_id
+from app.kernel.http.forms import ConfirmForm, coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to, year_tabs
 from app.kernel.text.swedish import join_words, pluralize
 from app.reporting.goals import forms, queries, services

@@ -5,12 +5,11 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from sqlalchemy import ColumnElement, and_, func, or_, select, union
-from sqlalchemy.orm import InstrumentedAttribute, Session, joinedload, selectinload
+from sqlalchemy import ColumnElement, and_, or_, select, union
+from sqlalchemy.orm import InstrumentedAttribute, Session, joinedload
 
 from app.association.organisation import queries as organisation
 from app.finance.books import queries as books
-from app.finance.books.domain import BookState
 from app.finance.books.models import Book
 from app.finance.budget import queries as budget
 from app.finance.budget.models import Budget, BudgetYear, Consultation, ContributionYear

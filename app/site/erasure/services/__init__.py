@@ -10,7 +10,6 @@ from collections.abc import Collection, Mapping
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services.strong import confirm_strongly
-from app.association.register import queries as register
 from app.association.register.services import retitle_files
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor

@@ -19,7 +19,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.mail import outbox
-from app.kernel.mail.templating import Email, format_body, queue_rendered, render_email, render_text
+from app.kernel.mail.templating import Email, queue_rendered
 from app.site.record_requests import documents, domain, queries
 from app.site.record_requests.domain import Outcome, Step, Upload
 from app.site.record_requests.models import RecordRequest, RequestedRecord
