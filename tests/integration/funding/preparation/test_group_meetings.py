@@ -395,6 +395,35 @@ def test_the_group_reads_its_meetings_and_no_others(client, sign_in, db_session,
         assert client.get(meeting_url(elsewhere, rest)).status_code == 404
 
 
+@pytest.mark.parametrize("answer", ["none", "opinion", "recusal"])
+def test_every_link_that_a_member_of_the_group_is_offered_opens(
+    client, sign_in, db_session, world, meeting, answer
+):
+    application = add_application_to_meeting(db_session, world, meeting)
+    if answer == "opinion":
+        send_opinion_for_member(db_session, world, application, 0)
+    elif answer == "recusal":
+        own = snapshot_opinion(db_session, application, 0)
+        opinions.recuse(
+            db_session,
+            actor=member(world, 0),
+            opinion_id=own.id,
+            version=own.version_id,
+            ground=Ground.OTHER,
+        )
+    sign_in(client, world.group_users[0])
+    statuses, links = {}, {meeting_url(meeting)}
+    while links:
+        page = client.get(url := links.pop(), follow_redirects=True)
+        statuses[url] = page.status_code
+        if page.mimetype == "text/html" and url.startswith("/ansokningar"):
+            hrefs = page.tree.xpath("//main//a[starts-with(@href, '/')]/@href")
+            links |= {href.partition("#")[0] for href in hrefs} - statuses.keys()
+
+    assert f"/ansokningar/{application.id}/beredning" in statuses
+    assert {url: status for url, status in statuses.items() if status != 200} == {}
+
+
 def test_notes_saved_as_they_were_leave_nothing_in_the_log(db_session, world, meeting):
     save_meeting(db_session, world, meeting)
     before = len(audit_log.list_entries(db_session, meeting))
