@@ -285,7 +285,7 @@ _STEPS: dict[str, tuple[Callable[..., Agreement], str, str]] = {
     "recall": (
         services.recall_agreement,
         "Överenskommelsen kan ändras igen. Sökanden får ett e-postmeddelande om det.",
-        "Överenskommelsen kan ändras igen. Meddela sökanden själv: ingen e-postserver är inställd.",
+        "Överenskommelsen kan ändras igen.",
     ),
 }
 

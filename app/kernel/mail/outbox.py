@@ -19,6 +19,7 @@ from app.kernel.mail import statuses
 LEASE_DURATION = timedelta(minutes=45)  # longer than the slowest server may take for one e-mail
 UNDELIVERED_MAX_AGE = timedelta(days=60)  # older failures no longer need attention
 RETRY_DELAYS = (1, 5, 15, 60, 240, 720, 1440)  # minutes
+_LAST_QUEUED = "last_queued_mail"  # a key in Session.info
 
 
 class OutboxMessage(Base):
@@ -85,7 +86,14 @@ def queue_mail(
         next_try_at=now,
     )
     session.add(message)
+    session.info[_LAST_QUEUED] = message
     return message
+
+
+def has_queued_mail(session: Session) -> bool:
+    """Return whether this session has stored an e-mail that was not rolled back."""
+    message = session.info.get(_LAST_QUEUED)
+    return message is not None and sa.inspect(message).persistent
 
 
 def get_status(message: OutboxMessage) -> statuses.DeliveryStatus:

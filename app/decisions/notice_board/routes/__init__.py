@@ -149,8 +149,6 @@ def send_to_registrar(day: date, board_id: int, paragraph_id: int | None = None)
     """Send the notice to the registrar who posts on a member's board (rule F7)."""
     service = partial(services.send_to_registrar, board_id=board_id, paragraph_id=paragraph_id)
     message = "Anslaget skickas till registratorn."
-    if not settings().smtp_host:
-        message = "Meddelandet sparas som fil: ingen e-postserver är inställd."
     return _run_action(day, Form(), f"skicka-{board_id}", service, message)
 
 

@@ -258,7 +258,7 @@ def send(day: date) -> ViewResponse:
     ):
         message = "Kallelsen är skickad och registrerad i diariet."
         if not settings().smtp_host:
-            message = "Kallelsen är registrerad. Inget skickas, eftersom e-post inte är inställd."
+            message = "Kallelsen är registrerad i diariet."
         if form.with_packet.data:
             message = (
                 "Kallelsen är registrerad i diariet. Meddelandena går när handlingspaketet är "

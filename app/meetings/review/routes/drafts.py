@@ -70,11 +70,7 @@ def send_draft(day: date) -> ViewResponse:
     names = form.run_for_result(drafts.send_draft, actor=require_actor(), meeting=meeting)
     form.flash_errors()
     if names and not settings().smtp_host:
-        flash(
-            f"Ingen e-postserver är inställd, så meddelandet når inte {join_words(names)}. "
-            "Hämta utkastet som Word och skicka det själv.",
-            "warning",
-        )
+        flash(f"Hämta utkastet som Word och skicka det själv till {join_words(names)}.", "info")
     elif names and not has_public_address():
         flash(
             f"Utkastet är skickat till {join_words(names)}, men Klubba har ingen publik adress. "

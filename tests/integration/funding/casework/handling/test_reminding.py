@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date
 
 import pytest
@@ -13,6 +14,7 @@ from app.funding.applications.domain import ApplicationState, Stance
 from app.funding.preparation.domain import Ground
 from app.funding.preparation.services import opinions
 from app.kernel.core.actor import Role
+from app.kernel.http import mail_warning
 from tests.integration.funding.applying.applicant_acts import open_call
 from tests.integration.funding.preparation.preparing_acts import (
     create_application_in_preparation,
@@ -50,6 +52,21 @@ def browser(client, sign_in, world):
 def post(browser, path, **data):
     """Post a reminder action, follow redirects and return the resulting HTML."""
     return browser.post(f"{PAGE}/{path}", data=data, follow_redirects=True).text
+
+
+@pytest.mark.parametrize(("smtp_host", "warnings"), [("", 1), ("127.0.0.1", 0)])
+def test_the_office_is_warned_when_queued_mail_has_no_server(
+    app, monkeypatch, browser, db_session, make, ask, smtp_host, warnings
+):
+    settings = replace(app.extensions["settings"], smtp_host=smtp_host)
+    monkeypatch.setitem(app.extensions, "settings", settings)
+    ask(make())
+    (state,) = services.list_awaited_states(db_session)
+    key = ":".join(map(str, state.awaited.key))
+
+    sent, refused = post(browser, "skicka", om=key), post(browser, "skicka", om=key)
+
+    assert [page.count(mail_warning.MESSAGE) for page in (sent, refused)] == [warnings, 0]
 
 
 def test_each_goes_once_on_working_days_and_never_at_night(make, ask, count_emails_at, outbox):
