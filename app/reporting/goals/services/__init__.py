@@ -22,10 +22,14 @@ START_FROM_LAST_YEAR = "förra"
 
 def lock_open_year(session: Session, plan: GoalYear) -> None:
     """Lock a year's goals until the commit; raise DomainError if the year is final."""
-    session.flush()
-    session.refresh(plan, with_for_update=True)
+    _lock_year(session, plan)
     if plan.final_at:
         raise DomainError("social.final", year=plan.year)
+
+
+def _lock_year(session: Session, plan: GoalYear) -> None:
+    session.flush()
+    session.refresh(plan, with_for_update=True)
 
 
 def require_unique_name(name: str, other_names: Iterable[str], field: str) -> None:
@@ -277,6 +281,7 @@ def make_final(session: Session, *, actor: Actor, plan: GoalYear) -> None:
 
 def reopen_year(session: Session, *, actor: Actor, plan: GoalYear, reason: str) -> None:
     """Reopen a final year for changes, which removes its documents from the public page."""
+    _lock_year(session, plan)
     if plan.final_at is None:
         raise DomainError("social.not_final")
     require_valid_texts(reason=reason)
