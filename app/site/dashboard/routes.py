@@ -116,14 +116,12 @@ def _list_first_steps(session: Session) -> list[dict[str, Any]]:
         return []
     progress = queries.load_setup_progress(session, clock.today())
     board_url = url_for("association.newcomer", body_id=organisation.get_board(session).id)
-    steps = [
-        (
-            "Importera styrelsen, protokollen och diariet",
-            url_for("moving_in.index"),
-            progress.people,
-        ),
-        ("Eller registrera ledamöter och ersättare en i taget", board_url, progress.people),
-    ]
+    steps = [("Registrera styrelsen", board_url, True)]
+    if not progress.people:
+        steps = [
+            ("Importera styrelsen, protokollen och diariet", url_for("moving_in.index"), False),
+            ("Eller registrera ledamöter och ersättare en i taget", board_url, False),
+        ]
     if head.uses(Feature.APPLICATIONS):
         steps.append(_build_preparatory_group_step(progress))
     steps += [
