@@ -526,7 +526,11 @@ def _record_paid(
     if day < payment.made_on:
         raise DomainError("payment.before_approval", field="day", day=payment.made_on)
     advance_request(
-        session, actor, payment_request, RequestEvent.PAY, f"registrerade att den betalades {day}"
+        session,
+        actor,
+        payment_request,
+        RequestEvent.PAY,
+        f"registrerade att rekvisitionen betalades {day}",
     )
     payment.paid_on = day
     email = render_email(
@@ -545,7 +549,11 @@ def mark_unpaid(
     lock_request(session, row, version)
     domain.require_no_personal_numbers(note=note)
     advance_request(
-        session, actor, row, RequestEvent.UNPAY, f"registrerade att den inte är betald: {note}"
+        session,
+        actor,
+        row,
+        RequestEvent.UNPAY,
+        f"registrerade att rekvisitionen inte är betald: {note}",
     )
     _require_payment(row).paid_on = None
     for line in queries.get_account(session, row.initiative).lines:
