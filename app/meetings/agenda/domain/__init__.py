@@ -85,7 +85,7 @@ STATE_WORDS = {
     MeetingState.MINUTES_DRAFTING: "Protokoll skrivs",
     MeetingState.FROZEN: "Justering pågår",
     MeetingState.ATTESTED: "Justerat",
-    MeetingState.POSTED: "Anslaget",
+    MeetingState.POSTED: "Anslag uppsatt",
     MeetingState.FINAL: "Klart",
     MeetingState.CANCELLED: "Inställt",
 }
