@@ -305,7 +305,7 @@ def test_new_association_sees_first_steps_until_dismissed(
     page = client.get("/oversikt")
     assert "Så kommer ni igång" in page.words
     steps = {a.text: a.get("href") for a in page.tree.iter("a") if a.text}
-    assert "/flytta-in" not in steps.values()  # a board that was typed in is no finished import
+    assert "/forbundet/flytta-in" not in steps.values()  # no import is ticked off
     assert steps["Planera det första sammanträdet"] == "/sammantraden/nytt"
     assert steps["Ange nästa § och nästa diarienummer"] == "/forbundet/nummer"
     assert steps["Ladda upp logotyp och brevmall"] == "/forbundet/brevpapper"
