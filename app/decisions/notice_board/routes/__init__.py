@@ -13,6 +13,7 @@ from wtforms import RadioField
 from wtforms.validators import InputRequired
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries import get_charter
 from app.decisions.notice_board import domain, notifications, queries, services
 from app.decisions.notice_board.models import Posting
 from app.decisions.notice_board.routes import public
@@ -281,6 +282,7 @@ def _render_board(
         invalid_form=invalid_form,
         has_public_address=has_public_address(),
         has_mail_server=bool(settings().smtp_host),
+        lacks_court=not get_charter(db.session()).appeal_court,
     )
     return page, 422 if invalid_form else 200
 

@@ -9,6 +9,7 @@ import pytest
 
 from app.association.organisation import services as organisation
 from app.association.organisation.domain import PartyType
+from app.association.organisation.queries import get_charter
 from app.decisions.notice_board import domain, queries, routes, services
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import MeetingState
@@ -164,6 +165,19 @@ def test_the_office_names_a_members_board_sends_the_notice_and_records_the_day(
         organisation.set_member_board(
             db_session, actor=None, member_id=world.members[4].id, board_id=board.id
         )
+
+
+def test_the_page_warns_until_the_court_of_appeal_is_set(db_session, world, client, sign_in):
+    cycle.create_attested_minutes(db_session, world)
+    sign_in(client, world.director)
+    link = ".//main//a[@href='/forbundet/installningar#appeal_court']"
+
+    def warns(court):
+        charter = replace(get_charter(db_session), appeal_court=court)
+        organisation.change_settings(db_session, actor=None, charter=charter)
+        return client.get(PAGE).tree.find(link) is not None
+
+    assert (warns(""), warns("Förvaltningsrätten i Umeå")) == (True, False)
 
 
 def test_the_members_boards_share_one_task(app, db_session, world):
