@@ -29,7 +29,7 @@ from app.kernel.ops import backup, schema, secret_check
 from app.kernel.ops.backup_database import translate_errors
 from app.kernel.ops.upgrade import upgrade_database
 from app.kernel.text.json_files import ImportRefused
-from app.kernel.text.lemmas import load_dictionary as read_dictionary
+from app.kernel.text.lemmas import load_dictionary
 from app.kernel.text.swedish import format_datetime
 
 db_commands = AppGroup("db", help="Migrate or copy the database.")
@@ -54,7 +54,7 @@ def run_worker(pause: float) -> None:
     schema.exit_on_mismatch(settings().database_url)
     app = current_app._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001 -- Flask's documented way
     threading.Thread(target=heartbeat.monitor_forever, args=(app,), daemon=True).start()
-    read_dictionary()  # or it is read while the database is locked
+    load_dictionary()  # or it is read while the database is locked
     worker.run(app, settings(), pause=pause)
 
 

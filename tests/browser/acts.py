@@ -168,7 +168,7 @@ class Visitor:
         words = box.locator("option").filter(has_text=option).first.inner_text()
         box.select_option(label=words)
 
-    def told(self, text: str | re.Pattern[str]) -> None:
+    def expect_text(self, text: str | re.Pattern[str]) -> None:
         """Assert that the text is visible in the page's main part."""
         expect(self.page.get_by_role("main").get_by_text(text).first).to_be_visible()
 

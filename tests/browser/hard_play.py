@@ -59,7 +59,7 @@ def call_the_roll(maj: Visitor) -> None:
     for name, answer in CALLED.items():
         expect(maj.page.locator("#uppropad")).to_have_text(name)
         maj.press(re.compile(f"^{answer}$"))
-    maj.told("Uppropet är klart: 5 av 6, beslutsför.")
+    maj.expect_text("Uppropet är klart: 5 av 6, beslutsför.")
 
 
 def record_remote_attendance(maj: Visitor) -> None:
@@ -73,7 +73,7 @@ def record_remote_attendance(maj: Visitor) -> None:
         "att kameran på mötesplatsen har gått sönder"
     )
     maj.press("Spara deltagandet", "Närvaro")
-    maj.told("Med stöd av styrelsens beslut den 18 november 2016, § 62.")
+    maj.expect_text("Med stöd av styrelsens beslut den 18 november 2016, § 62.")
 
 
 def assign_attesters(maj: Visitor) -> None:
@@ -96,14 +96,14 @@ def open_paragraph(maj: Visitor, heading: str) -> None:
 def save(maj: Visitor) -> None:
     """Press the button under the text."""
     maj.press(re.compile("^Spara$"), "Protokoll")
-    maj.told(re.compile(r"är sparad\.$"))
+    maj.expect_text(re.compile(r"är sparad\.$"))
 
 
 def save_and_confirm_decision(maj: Visitor) -> None:
     """Save typed att-satser, and answer that they follow the vote."""
     save(maj)
     maj.press("Bekräfta beslutet", "Protokoll")
-    maj.told(re.compile("^Maj Lindell har bekräftat"))
+    maj.expect_text(re.compile("^Maj Lindell har bekräftat"))
 
 
 def record_extension_item(maj: Visitor) -> None:
@@ -153,7 +153,7 @@ def recuse(
     if substitute:
         maj.select("Tjänstgör i stället", substitute)
     maj.press("Anteckna jävet", "Protokoll")
-    maj.told(re.compile("^Frågan om jäv är antecknad vid §"))
+    maj.expect_text(re.compile("^Frågan om jäv är antecknad vid §"))
 
 
 def record_attendance_exception(
@@ -191,7 +191,7 @@ def record_budget_item(maj: Visitor) -> None:
     record_open_ballot(
         maj, "att bifalla förslaget", "att avslå förslaget", no=("Ann", "Mats", "Rut")
     )
-    maj.told("Röstetalet är lika, 3 mot 3. Ordföranden avgör.")
+    maj.expect_text("Röstetalet är lika, 3 mot 3. Ordföranden avgör.")
     maj.page.get_by_role("group", name="Ordförandens utslagsröst").get_by_label("Ja").check()
     maj.press("Spara omröstningen", "Mötesläge")
     maj.link(re.compile("^Reservation$"), "Anteckna en reservation")
@@ -203,7 +203,7 @@ def record_budget_item(maj: Visitor) -> None:
     maj.fill("Ajourneras kl.", "11:30")
     maj.fill("Återupptas kl.", "12:30")
     maj.press("Anteckna ajourneringen", "Mötesläge")
-    maj.told("Sammanträdet ajourneras kl. 11.30–12.30.")
+    maj.expect_text("Sammanträdet ajourneras kl. 11.30–12.30.")
     maj.link("Skriv protokollet", "Protokoll")
     save(maj)
 
@@ -293,7 +293,7 @@ def record_application_item(maj: Visitor) -> None:
     maj.press("Spara markeringen", "Protokoll")
     record_proposition(maj, "återremiss mot avgörande i dag", "ärendet ska avgöras i dag")
     maj.link(re.compile("^Omröstning$"), "Anteckna en omröstning")
-    maj.told("Deltar inte i beslutet: Mia Brolin.")
+    maj.expect_text("Deltar inte i beslutet: Mia Brolin.")
     record_open_ballot(maj, "att avgöra ärendet i dag", "att återremittera ärendet", no=("Ann",))
     record_proposition(maj, "bifall respektive avslag", "styrelsen avslår förslaget")
     maj.link(re.compile("^Omröstning$"), "Anteckna en omröstning")
@@ -319,7 +319,7 @@ def record_election_item(maj: Visitor) -> None:
         maj.field("Röster").nth(row).fill("2")
     maj.fill("Avstår eller blank", "1")
     maj.press("Spara omröstningen")
-    maj.told("Rösterna är lika för Kent Arvidsson och Mia Brolin. Lotten avgör.")
+    maj.expect_text("Rösterna är lika för Kent Arvidsson och Mia Brolin. Lotten avgör.")
     maj.select("Lotten föll på", "Mia Brolin")
     maj.press("Spara omröstningen", "Protokoll")
     acts.fill_clauses(maj, ["välja Mia Brolin till representant i länsnätverket för 2017"])
@@ -334,7 +334,7 @@ def record_opinion_item(maj: Visitor) -> None:
     save(maj)
     maj.link("Justera omedelbart", re.compile("^Justera § .* omedelbart$"))
     maj.press(re.compile("^Justera §"), "Protokoll")
-    maj.told("Paragrafen justeras omedelbart.")
+    maj.expect_text("Paragrafen justeras omedelbart.")
 
 
 def record_premises_item(maj: Visitor) -> None:
@@ -344,7 +344,7 @@ def record_premises_item(maj: Visitor) -> None:
     maj.choose("Bordläggs")
     maj.fill("Eller en annan dag", "2017-06-16")
     maj.press("Ange utfallet", "Protokoll")
-    maj.told(re.compile("^Utfallet av § .* är angivet"))
+    maj.expect_text(re.compile("^Utfallet av § .* är angivet"))
 
 
 def close_meeting(maj: Visitor) -> None:

@@ -83,8 +83,8 @@ def test_two_people_who_write_the_same_paragraph_see_both_texts(
         helena.fill(NOTES, "Styrelsen tackar LSG.")
         helena.press("Spara", "Någon annan har ändrat samma text")
 
-    helena.told("Jonas Ekberg sparade före dig")
-    helena.told("Frågan tas upp igen i maj.")
+    helena.expect_text("Jonas Ekberg sparade före dig")
+    helena.expect_text("Frågan tas upp igen i maj.")
     expect(helena.page.get_by_label("Din text")).to_have_text("Styrelsen tackar LSG.")
     helena.link("Behåll den sparade texten", "Protokoll")
     expect(helena.field(NOTES)).to_have_text("Frågan tas upp igen i maj.")
@@ -109,7 +109,7 @@ def test_ones_own_text_can_replace_the_other_and_the_other_is_still_in_the_event
     expect(helena.field(NOTES)).to_have_text("Styrelsen tackar LSG.")
     expect(helena.page.get_by_text("som inte hann sparas")).to_have_count(0)
     helena.page.get_by_text("Tidigare lydelse").first.click()
-    helena.told("Frågan tas upp igen i maj.")
+    helena.expect_text("Frågan tas upp igen i maj.")
 
 
 def revoke_login_sessions(app):
@@ -130,7 +130,7 @@ def test_session_expiry_while_writing_loses_no_text(open_house, app, at_the_meet
     if scripts:
         expect(locate_save_state(helena)).to_contain_text("Inloggningen har gått ut")
     helena.press("Spara", "Logga in igen")
-    helena.told("Det du skrev finns kvar på den här sidan")
+    helena.expect_text("Det du skrev finns kvar på den här sidan")
     helena.fill("E-postadress", "helena@klubba.example")
     helena.fill("Lösenord", "fel lösenord")
     helena.press("Logga in och fortsätt", "Logga in igen")
@@ -222,12 +222,12 @@ def test_invalid_meeting_is_rejected_and_the_input_kept(open_house, clock):
     helena.fill("Slutar", "09:00")
     helena.fill("Plats", "Kansliet")
     helena.press("Planera sammanträdet", "Planera sammanträde")
-    helena.told("Datumet 2017-06-31 finns inte. Kontrollera dag och månad.")
+    helena.expect_text("Datumet 2017-06-31 finns inte. Kontrollera dag och månad.")
     expect(helena.field("Datum")).to_have_value("2017-06-31")
 
     helena.fill("Datum", "2017-06-30")
     helena.press("Planera sammanträdet", "Planera sammanträde")
-    helena.told(re.compile("[Ss]lut"))
+    helena.expect_text(re.compile("[Ss]lut"))
     expect(helena.field("Plats")).to_have_value("Kansliet")
 
     helena.fill("Slutar", "16:30")
@@ -242,7 +242,7 @@ def test_file_whose_content_does_not_match_its_extension_is_rejected(open_house,
 
     agenda.attach(helena, {"Planen.pdf": b"MZ\x90 program"})
 
-    helena.told("Filen Planen.pdf går inte att läsa")
+    helena.expect_text("Filen Planen.pdf går inte att läsa")
     expect(helena.page.get_by_role("link", name=re.compile(r"Bilaga \d+ Planen"))).to_have_count(0)
 
 
@@ -265,7 +265,7 @@ def test_a_file_of_50_mb_is_refused_with_advice_and_costs_no_text(
     if not scripts:
         helena.press("Spara ärendet", "Filen är för stor")
 
-    helena.told("Dela upp en stor handling i flera filer.")
+    helena.expect_text("Dela upp en stor handling i flera filer.")
     if scripts:
         expect(helena.field("Bakgrund")).to_have_text("Revisorn har lämnat sin berättelse.")
     else:
@@ -288,8 +288,8 @@ def test_nobody_attests_twice(open_house, clock):
         page.confirm()
         page.press(re.compile("^Justera protokollet §"), next_heading)
 
-    second_tab.told("Ingrid Sandahl har redan justerat protokollet.")
-    second_tab.told("1 av 3 har justerat protokollet")
+    second_tab.expect_text("Ingrid Sandahl har redan justerat protokollet.")
+    second_tab.expect_text("1 av 3 har justerat protokollet")
     signed = second_tab.page.get_by_role("row", name=re.compile("Ingrid Sandahl"))
     expect(signed).to_contain_text("Justerat tors 2 mars 2017")
 
@@ -303,5 +303,5 @@ def test_the_wrong_password_attests_nothing(open_house, clock):
 
     ingrid.press(re.compile("^Justera protokollet §"), "Justering av protokollet")
 
-    ingrid.told("0 av 3 har justerat protokollet")
-    ingrid.told(re.compile("[Ll]ösenordet"))
+    ingrid.expect_text("0 av 3 har justerat protokollet")
+    ingrid.expect_text(re.compile("[Ll]ösenordet"))

@@ -141,7 +141,7 @@ def test_a_small_association_holds_a_meeting(open_house, clock, record_property)
     director.press("Registrera anslaget på alla tavlor")
     minutes = counter.total - before
 
-    director.told("Anslagen är registrerade.")
+    director.expect_text("Anslagen är registrerade.")
     record_property("effort", f"summons {summons}, minutes to notice {minutes}")
     assert 10 < summons.clicks + minutes.clicks <= 15
 
@@ -258,13 +258,13 @@ def give_opinion(member, klubba, name):
     member.goto(klubba.find_link(build_email_address(name), "/svara/yttrande/"))
     choose_radio_by_prefix(member, "Tillstyrker")
     member.press("Skicka yttrandet")
-    member.told("Yttrandet är lämnat.")
+    member.expect_text("Yttrandet är lämnat.")
     return counter.total
 
 
 def report_and_propose(director):
     director.link(f"Möte i {GROUP_NAME}")
-    director.told("3 av 4 har svarat")
+    director.expect_text("3 av 4 har svarat")
     director.select("Gruppens ställningstagande", "Tillstyrker")
     director.press("Spara och skapa rapporten")
     director.menu("Översikt")
@@ -322,7 +322,7 @@ def write_minutes(director):
     for name in ("Sara Holm", "Moa Gran"):
         with director.turning():
             director.page.get_by_role("checkbox", name=name).click()
-    director.told("för Sara Holm")
+    director.expect_text("för Sara Holm")
     choose_attester(director)
     director.open_paragraph(INITIATIVE)
     director.fill("Belopp 2027", "500 000")
@@ -333,7 +333,7 @@ def write_minutes(director):
     while (buttons := director.page.locator(".entry-asks button[name=do]")).count():
         with director.turning():
             buttons.first.click()
-    director.told("13 av 13 paragrafer klara")
+    director.expect_text("13 av 13 paragrafer klara")
 
 
 def lock_minutes(director):
@@ -371,7 +371,7 @@ def announce_and_publish(director):
 def send_letter_and_agreement(director):
     director.menu("Översikt")
     director.link("Skicka beslutsmeddelandet")
-    director.told(re.compile(r"med högst 500\s000\skr"))
+    director.expect_text(re.compile(r"med högst 500\s000\skr"))
     director.press(re.compile("^Skicka till"))
     director.link("Skriv överenskommelsen")
     director.press("Skriv överenskommelsen")
@@ -379,4 +379,4 @@ def send_letter_and_agreement(director):
     director.fill("Undertecknar för förbundet", "Bengt Alvik")
     director.press("Spara överenskommelsen")
     director.press("Skicka för underskrift")
-    director.told(re.compile(r"500\s000"))
+    director.expect_text(re.compile(r"500\s000"))

@@ -43,12 +43,12 @@ def test_incomplete_date_is_rejected_and_kept_in_the_field(helena):
     keys.write("Plats", "Kansliet")
     keys.press("Enter")
 
-    helena.told(re.compile("Året 0027 kan inte stämma"))
+    helena.expect_text(re.compile("Året 0027 kan inte stämma"))
     expect(helena.field("Datum")).to_have_value("0027-02-24")
 
     keys.write("Datum", "2027-02")
     keys.press("Enter")
-    helena.told(re.compile("Skriv datumet som år-månad-dag"))
+    helena.expect_text(re.compile("Skriv datumet som år-månad-dag"))
     expect(helena.field("Datum")).to_have_value("2027-02")
 
 

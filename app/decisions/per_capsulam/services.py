@@ -15,8 +15,7 @@ from app.association.register import queries as register
 from app.association.register import services as register_services
 from app.association.reminders.services import Awaited
 from app.decisions.delegated import services as outside
-from app.decisions.per_capsulam import documents as papers
-from app.decisions.per_capsulam import domain, models, notifications, queries
+from app.decisions.per_capsulam import documents, domain, models, notifications, queries
 from app.decisions.per_capsulam.domain import (
     AskingFacts,
     FormAnswer,
@@ -436,7 +435,7 @@ def _decide(session: Session, actor: Actor | None, question: models.PerCapsulamD
     head = outside.build_base_context(
         session, question.body, question.case, question.heading, name, today
     )
-    context = head | papers.build_decision_context(session, question, won=won, roles=roles)
+    context = head | documents.build_decision_context(session, question, won=won, roles=roles)
     stored = outside.store_document(session, actor, kinds.PER_CAPSULAM, context)
     question.year, question.number, question.decided_on = today.year, number, today
     question.carried, question.file_version = won, stored

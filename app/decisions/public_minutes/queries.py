@@ -7,8 +7,7 @@ from collections.abc import Collection, Iterable, Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, and_, exists, func, or_, select, text
-from sqlalchemy import extract as part_of
+from sqlalchemy import ColumnElement, and_, exists, extract, func, or_, select, text
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.register import queries as register
@@ -117,7 +116,7 @@ def is_currently_published(today: date) -> ColumnElement[bool]:
 
 def list_years(session: Session, today: date) -> list[int]:
     """Return the years that have published minutes, the newest first."""
-    year = part_of("year", PublishedVersion.meeting_on)
+    year = extract("year", PublishedVersion.meeting_on)
     years = session.scalars(select(year).where(is_currently_published(today)).distinct())
     return sorted(map(int, years), reverse=True)
 
@@ -198,7 +197,7 @@ def list_published_minutes(
         .limit(limit)
     )
     if year is not None:
-        statement = statement.where(part_of("year", PublishedVersion.meeting_on) == year)
+        statement = statement.where(extract("year", PublishedVersion.meeting_on) == year)
     if day is not None:
         statement = statement.where(PublishedVersion.meeting_on == day)
     return db.fetch_all(session, NewestRow, statement)

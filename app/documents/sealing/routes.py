@@ -68,7 +68,7 @@ def pdf(export_id: int) -> ViewResponse:
     return render_template(
         "documents/sealing/pdf.html",
         export=export,
-        under_way=export.state in state_machine.ACTIVE_JOB_STATES,
+        is_in_progress=export.state in state_machine.ACTIVE_JOB_STATES,
         office=require_actor().may(RETRY_EXPORT, export),
         readable=services.may_read(db.session(), require_actor(), export),
         size=domain.format_size(export.file_version.size) if export.file_version else "",

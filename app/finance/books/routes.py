@@ -139,7 +139,7 @@ def period(book_id: int) -> ViewResponse:
         book=book,
         likely=checks.estimate_end_date(book.parsed),
         shows_end=checks.has_end_date_hint(book.parsed),
-        stranger=queries.has_other_organisation_number(db.session(), book),
+        is_of_other_organisation=queries.has_other_organisation_number(db.session(), book),
     )
 
 
@@ -209,9 +209,9 @@ def show(book_id: int) -> ViewResponse:
         former=book_in_use if book_in_use is not book else None,
         consequences=list(_describe_consequences(book)),
         breaks=queries.list_opening_gaps_for_book(session, book),
-        stranger=queries.has_other_organisation_number(session, book),
+        is_of_other_organisation=queries.has_other_organisation_number(session, book),
         chart=domain.CHART_LABELS[book.chart],
-        standing=checks.YEAR_BALANCE_LABELS[
+        balance_label=checks.YEAR_BALANCE_LABELS[
             checks.classify_balance(book.parsed.years[book.year_index])
         ],
         events=audit_log.list_entries(session, book),

@@ -388,14 +388,14 @@ def _load_participation(session: Session, year: int, as_of: date) -> Participati
     )
     initiatives = [
         ReportedInitiative(
-            standing.initiative.id,
-            standing.initiative.name,
-            standing.reporting,
-            standing.goals,
-            bool(standing.latest),
-            standing.settled_to,
+            initiative_year.initiative.id,
+            initiative_year.initiative.name,
+            initiative_year.reporting,
+            initiative_year.goals,
+            bool(initiative_year.latest),
+            initiative_year.settled_to,
         )
-        for standing in year_situation.standings
+        for initiative_year in year_situation.initiative_years
     ]
     names, previous_results = (
         {initiative.id: initiative.name for initiative in active_initiatives},

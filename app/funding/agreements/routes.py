@@ -94,7 +94,7 @@ def letter(application: Application, _: Access) -> ViewResponse:
         granting=application.outcome in domain.GRANTED,
         agreement=queries.find_agreement(session, application.id),
         inside=unapproved_findings,
-        let_out_form=ApproveFindingsForm(formdata=None),
+        approval_form=ApproveFindingsForm(formdata=None),
     )
 
 
@@ -247,7 +247,7 @@ def _render_edit_page(
         inside=unapproved_findings,
         recipients=recipients,
         send_check=_check_send(recipients, is_held_back=bool(unapproved_findings)),
-        let_out_form=ApproveFindingsForm(formdata=None),
+        approval_form=ApproveFindingsForm(formdata=None),
     )
 
 

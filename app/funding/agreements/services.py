@@ -33,8 +33,13 @@ from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
 from app.funding.applications.domain import WriterPart, budget
-from app.funding.applications.domain.changes import Change, Line, Topic, list_lines_below_paid
-from app.funding.applications.domain.changes import sum_by_year as sums_by_year
+from app.funding.applications.domain.changes import (
+    Change,
+    Line,
+    Topic,
+    list_lines_below_paid,
+    sum_by_year,
+)
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.services import Colleague
@@ -54,7 +59,7 @@ def sum_granted_by_year(session: Session, application: Application) -> dict[int,
     """Return the öre granted per calendar year; for a change, the new totals."""
     ore_by_year = Counter(ruling_queries.sum_granted_by_year(session, [application.id]))
     if change := application.form.change:
-        ore_by_year.update(sums_by_year(change.before.amounts))
+        ore_by_year.update(sum_by_year(change.before.amounts))
     return {year: ore for year, ore in sorted(ore_by_year.items()) if ore}
 
 

@@ -202,7 +202,7 @@ def _sum_measures(situation: Situation, ledger: Ledger) -> list[int | None]:
     """Return the sum of each measure over the initiatives that are listed."""
     rows = [
         _list_measure_amounts(ledger, situation.year, initiative_year)
-        for initiative_year in situation.standings
+        for initiative_year in situation.initiative_years
     ]
     amounts_by_measure = (
         [ore for row in rows if (ore := row[index]) is not None] for index in range(len(MEASURES))
@@ -217,7 +217,7 @@ def _iter_deviations(situation: Situation, ledger: Ledger) -> Iterator[str]:
             "Inte med i tabellerna, eftersom rapporterna kom tidigare: "
             f"{join_words(situation.outside)}."
         )
-    for initiative_year in situation.standings:
+    for initiative_year in situation.initiative_years:
         name = initiative_year.initiative.name
         for goal in initiative_year.goals:
             if goal.verdict is GoalVerdict.MISSED:
@@ -234,22 +234,22 @@ def build_situation_context(
     situation: Situation, ledger: Ledger, association: Letterhead, *, body: str, today: date
 ) -> Context:
     """Build the LAGET template data for a year's overview of all initiatives."""
-    results, standings = situation.results, situation.standings
-    attended = sum(initiative_year.attended for initiative_year in standings)
+    results, initiative_years = situation.results, situation.initiative_years
+    attended = sum(initiative_year.attended for initiative_year in initiative_years)
     notes = [
         NOT_PERSONS if len(results.lines) > 1 else "",
         *(
             f"{initiative_year.initiative.name} har dessutom {format_count(volume)} som bara "
             "räknas som antal."
-            for initiative_year in standings
+            for initiative_year in initiative_years
             if (volume := results.lines.get(initiative_year.initiative.id, {}).get("volume"))
         ),
         f"Strukturövergripande insatser hade {format_count(attended)} deltagare i sina aktiviteter."
         if attended >= max(results.least, 1)
         else "",
     ]
-    reported = sum(initiative_year.latest is not None for initiative_year in standings)
-    opening = f"Insatser som har rapporterat: {reported} av {len(standings)}."
+    reported = sum(initiative_year.latest is not None for initiative_year in initiative_years)
+    opening = f"Insatser som har rapporterat: {reported} av {len(initiative_years)}."
     return {
         "forbund": build_letterhead(association),
         "dokumenttyp": "Uppföljning",
@@ -265,7 +265,7 @@ def build_situation_context(
                 "mal": describe_goals_reached(initiative_year.goals) or "–",
                 **_format_amounts(*_list_measure_amounts(ledger, situation.year, initiative_year)),
             }
-            for initiative_year in standings
+            for initiative_year in initiative_years
         ],
         "summa": _format_amounts(*_sum_measures(situation, ledger)),
         "avvikelser": list(_iter_deviations(situation, ledger)),
@@ -273,7 +273,7 @@ def build_situation_context(
             _build_participants_row(
                 initiative_year.initiative.name, results.lines[initiative_year.initiative.id]
             )
-            for initiative_year in standings
+            for initiative_year in initiative_years
             if initiative_year.initiative.id in results.lines
         ],
         "alla": _build_participants_row("Summa", results.whole),
@@ -307,7 +307,7 @@ def iter_situation_rows(situation: Situation, ledger: Ledger) -> Iterator[Row]:
         "Mål",
         *(measure.heading(situation.year) for measure in MEASURES),
     )
-    for initiative_year in situation.standings:
+    for initiative_year in situation.initiative_years:
         line = situation.results.lines.get(initiative_year.initiative.id)
         yield (
             initiative_year.initiative.name,

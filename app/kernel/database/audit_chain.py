@@ -18,7 +18,7 @@ from time import monotonic
 from typing import Any
 
 from sqlalchemy import JSON, Table, Text, func, or_, select, text, type_coerce
-from sqlalchemy import cast as in_sql
+from sqlalchemy import cast as sql_cast
 from sqlalchemy.exc import OperationalError
 from sqlalchemy.orm import Mapped, Session, defer, mapped_column
 from sqlalchemy.sql.elements import ColumnElement
@@ -218,7 +218,7 @@ def hash_rows(
 def raw_column(column: ColumnElement[Any], dialect: str) -> ColumnElement[Any]:
     """Select a column without type conversion, so that an invalid value cannot stop a check."""
     if isinstance(column.type, JSON):
-        return in_sql(column, Text)
+        return sql_cast(column, Text)
     column_type = column.type
     if (
         dialect == "sqlite"
@@ -346,7 +346,7 @@ def _verify_erased_rows(session: Session) -> Iterator[Verification]:
             text_blanks = {key: blank for key, blank in blanks.items() if key != "actor_name"}
             has_text = or_(
                 *(
-                    in_sql(table.c[key], Text).not_in([blank, ""])
+                    sql_cast(table.c[key], Text).not_in([blank, ""])
                     for key, blank in text_blanks.items()
                 )
             )

@@ -155,7 +155,7 @@ def init_app(app: Flask) -> None:
             "csrf_token": csrf_token,
         }
 
-    app.jinja_env.globals.update(csrf_token=csrf_token, way=url_if_allowed)
+    app.jinja_env.globals.update(csrf_token=csrf_token, url_if_allowed=url_if_allowed)
 
 
 _CACHE_FOREVER = f"public, max-age={365 * 24 * 60 * 60}, immutable"

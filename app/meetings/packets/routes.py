@@ -64,7 +64,7 @@ def _render_packet_page(meeting: Meeting, error_message: str = "") -> ViewRespon
         office=may_make,
         papers=1 + len(contents.papers),
         last=newest_packet,
-        under_way=newest_packet is not None and newest_packet.state in ACTIVE_JOB_STATES,
+        is_in_progress=newest_packet is not None and newest_packet.state in ACTIVE_JOB_STATES,
         failed=newest_packet
         if newest_packet is not None and newest_packet.state is JobState.FAILED
         else None,

@@ -29,7 +29,7 @@ from app.kernel.database import db
 from app.kernel.text.swedish import join_words
 from app.reporting.goals import models
 from app.reporting.goals.domain import DOCUMENT_LABELS, GoalDocument, equivalents, gender, goals
-from app.reporting.goals.domain import chapters as telling
+from app.reporting.goals.domain import chapters as chapter_rules
 from app.reporting.goals.domain.examples import CHAIRS, ExampleState
 from app.reporting.goals.domain.goals import SURVEY_PREFIX, Area, Reading, Yardstick
 from app.reporting.goals.domain.participants import Participants, aggregate_participants
@@ -338,7 +338,7 @@ def build_goals_table(
     """Return the goals for a verksamhetsplan, or with ``results`` for an årsredovisning."""
     goal_areas = load_areas(session, year, as_of)
     return (
-        telling.build_goals_table(goal_areas, year, results=results)
+        chapter_rules.build_goals_table(goal_areas, year, results=results)
         if goals.flatten_goals(goal_areas)
         else None
     )
@@ -365,7 +365,7 @@ def build_prose_fields(sources: Sources, goal_areas: Sequence[Area]) -> dict[str
     goals_by_id = dict(
         zip((goal.id for goal in sources.plan.goals), goals.flatten_goals(goal_areas), strict=True)
     )
-    return telling.build_prose_fields(
+    return chapter_rules.build_prose_fields(
         sources.year, goals_by_id, sources.participants, sources.measures
     )
 
@@ -394,11 +394,11 @@ def build_draft_paper(
     """Build a goal document from today's figures, with secret names masked (rule O3)."""
     session, year, kind = sources.session, sources.year, DOCUMENT_LABELS[document]
     if document is GoalDocument.SCORECARD:
-        document_chapters = telling.build_scorecard(goal_areas, year)
+        document_chapters = chapter_rules.build_scorecard(goal_areas, year)
     else:
         fields = build_prose_fields(sources, goal_areas)
         document_chapters = list(
-            telling.build_social_accounts(
+            chapter_rules.build_social_accounts(
                 year,
                 intro=prose.fill_fields(sources.plan.text, fields),
                 areas=[

@@ -77,7 +77,7 @@ def index() -> ViewResponse:
         "site/dashboard/index.html",
         stopped=heartbeat.current_failures(session) if _can_check_installation() else [],
         faults=startup.find_problems(settings()) if _can_check_installation() else [],
-        looks_after=_can_check_installation(),
+        can_check_installation=_can_check_installation(),
         steps=_list_first_steps(session) if actor.may(MANAGE_ASSOCIATION) else [],
         groups=[
             (
@@ -101,7 +101,7 @@ def index() -> ViewResponse:
         else _build_meeting_cards(session, actor, [*todays_meetings, *meetings], day),
         words=STATE_WORDS,
         since=since,
-        happenings=activities,
+        activities=activities,
         everything=everything,
         follows=actor.may(domain.FOLLOW_OTHERS),
         seated=bool(actor.seats),
@@ -228,7 +228,7 @@ def news() -> ViewResponse:
     year = clock.today().year
     years = (year, year - 1) if require_actor().may(domain.READ_LOG) else ()
     return render_template(
-        "site/dashboard/news.html", since=since, happenings=activities, years=years
+        "site/dashboard/news.html", since=since, activities=activities, years=years
     )
 
 

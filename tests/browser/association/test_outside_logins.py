@@ -56,7 +56,7 @@ def test_chair_links_an_eid_logs_in_and_signs(app, open_house, oidc_process, clo
         chair.look = lambda page: None  # axe is a script
         chair.goto(urlsplit(link).path, "Välj hur du vill logga in")
         authenticate(chair, "Använd BankID", "Logga in")
-        chair.told("Kansliet jämför namnen")
+        chair.expect_text("Kansliet jämför namnen")
 
         house.scripts = True
         office = house.visitor()
@@ -75,7 +75,7 @@ def test_chair_links_an_eid_logs_in_and_signs(app, open_house, oidc_process, clo
         authenticate(
             chair, "Justera protokollet", "rotokoll", provider_text="Jag justerar protokollet"
         )
-        chair.told("Du har justerat protokollet")
+        chair.expect_text("Du har justerat protokollet")
         chair.goto("/mitt-konto", "Mitt konto")
 
     with app.app_context(), db.new_session() as session:

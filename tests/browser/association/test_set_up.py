@@ -31,7 +31,7 @@ def set_up_association(founder):
     founder.fill("Organisationsnummer", "123")
     founder.fill("Ort", "Älvby")
     founder.press("Spara och fortsätt", "Förbundet")
-    founder.told("Organisationsnummer")
+    founder.expect_text("Organisationsnummer")
     founder.fill("Organisationsnummer", "222000-0000")
     founder.press("Spara och fortsätt", "Medlemmarna")
     founder.fill("Region", "Region Västerbotten")
@@ -43,11 +43,11 @@ def set_up_association(founder):
     founder.fill("Efternamn", "Modig")
     founder.fill("E-postadress", ADDRESS)
     founder.press("Spara och fortsätt", "Kontrollera dina svar")
-    founder.told("Forsby kommun")
+    founder.expect_text("Forsby kommun")
     founder.fill("Välj ett lösenord", PASSWORD)
     founder.fill("Samma lösenord en gång till", PASSWORD)
     founder.press("Skapa förbundet", acts.OVERVIEW)
-    founder.told("Förbundet är skapat och du är inloggad.")
+    founder.expect_text("Förbundet är skapat och du är inloggad.")
 
 
 def log_in(visitor, address):
@@ -75,4 +75,4 @@ def accept_invitation(invited, url):
     invited.fill("Nytt lösenord", PASSWORD)
     invited.fill("Samma lösenord en gång till", PASSWORD)
     invited.press("Spara lösenordet och logga in", acts.OVERVIEW)
-    invited.told("Lösenordet är sparat och du är inloggad.")
+    invited.expect_text("Lösenordet är sparat och du är inloggad.")

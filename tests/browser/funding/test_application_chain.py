@@ -108,7 +108,7 @@ def the_public_reads_the_call(house):
     anyone = house.visitor()
     anyone.goto("/sok-medel", "")
     anyone.link("Medel för insatser 2017", "Medel för insatser 2017")
-    anyone.told("Insatser som ger samordnat stöd till arbete och studier.")
+    anyone.expect_text("Insatser som ger samordnat stöd till arbete och studier.")
 
 
 def plan_a_meeting(helena):
@@ -159,13 +159,13 @@ def a_colleague_writes_too(app, house, fatima):
 def submit(fatima):
     open_application(fatima)
     fatima.link(re.compile("^Kontrollera"), "Kontrollera ansökan")
-    fatima.told("Inget saknas. Ansökan går att skicka in.")
+    fatima.expect_text("Inget saknas. Ansökan går att skicka in.")
     fatima.link("Läs igenom ansökan", "")
     fatima.page.go_back()
     fatima.link("Granska och skicka in", "Skicka in ansökan")
     fatima.choose("Jag har läst igenom ansökan och får skicka in den för organisationen")
     fatima.press("Skicka in ansökan", "")
-    fatima.told(re.compile("diarienummer"))
+    fatima.expect_text(re.compile("diarienummer"))
 
 
 def ask_for_completion(helena):
@@ -176,13 +176,13 @@ def ask_for_completion(helena):
     helena.page.get_by_text("Uppföljning", exact=True).first.click()
     helena.page.locator("textarea:visible").first.fill("Beskriv vem som gör utvärderingen.")
     helena.press(re.compile("^Skicka begäran"), "")
-    helena.told("Beskriv vem som gör utvärderingen.")
+    helena.expect_text("Beskriv vem som gör utvärderingen.")
 
 
 def send_completion(fatima):
     fatima.log_in_by_request("fatima")
     open_application(fatima)
-    fatima.told("Behöver kompletteras")
+    fatima.expect_text("Behöver kompletteras")
     fatima.link(re.compile("[Kk]omplettera"), "Komplettera ansökan")
     fatima.link("Uppföljning", "Uppföljning")
     fatima.fill("Uppföljning och utvärdering", "En extern utvärderare följer insatsen från start.")
@@ -195,7 +195,7 @@ def send_completion(fatima):
 def register(helena):
     open_application(helena)
     helena.link("Granska kompletteringen", "")
-    helena.told("En extern utvärderare följer insatsen från start.")
+    helena.expect_text("En extern utvärderare följer insatsen från start.")
     open_application(helena)
     helena.press("Registrera ansökan", NAME)
 
@@ -225,7 +225,7 @@ def open_opinion_form(house, key):
 
 def submit_opinion(house, key, stance, ore=""):
     member = open_opinion_form(house, key)
-    member.told("Vad de andra har svarat visas när ert yttrande är skickat.")
+    member.expect_text("Vad de andra har svarat visas när ert yttrande är skickat.")
     choose_radio_by_prefix(member, stance)
     if ore:
         member.fill("Belopp som ni tillstyrker", ore)
@@ -237,7 +237,7 @@ def submit_opinion(house, key, stance, ore=""):
 
 def recuse(house):
     maj = open_opinion_form(house, "maj")
-    maj.told("Kan det finnas jäv?")
+    maj.expect_text("Kan det finnas jäv?")
     expect(maj.page.locator(".for-recusal")).to_be_hidden()
     choose_radio_by_prefix(maj, "Vi anmäler jäv")
     expect(maj.page.locator(".for-recusal")).to_be_visible()
@@ -286,7 +286,7 @@ def send_summons(helena):
     helena.log_in_by_request("helena")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.link("Granska och skicka kallelsen", "Granska kallelsen")
-    helena.told(re.compile("Norrlands folkhögskola"))
+    helena.expect_text(re.compile("Norrlands folkhögskola"))
     helena.press(re.compile(r"^Skicka kallelsen till \d+ personer$"))
 
 
@@ -294,13 +294,13 @@ def the_board_reads(house):
     karin = house.visitor("karin", width=820)
     karin.goto(f"/sammantraden/{DAY}", MEETING)
     open_application(karin)
-    karin.told("Norrlands folkhögskola")
+    karin.expect_text("Norrlands folkhögskola")
 
 
 def expect_applicant_status(fatima, pattern):
     fatima.log_in_by_request("fatima")
     open_application(fatima)
-    fatima.told(re.compile(pattern))
+    fatima.expect_text(re.compile(pattern))
 
 
 def open_meeting(helena):
@@ -345,7 +345,7 @@ def attest(house, helena):
     helena.log_in_by_request("helena")
     sign(helena)
     helena.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
-    helena.told("Alla har justerat protokollet")
+    helena.expect_text("Alla har justerat protokollet")
 
 
 def sign(signer):
@@ -356,9 +356,9 @@ def sign(signer):
 
 def send_decision_letter(helena):
     open_application(helena)
-    helena.told("Delvis beviljad")
+    helena.expect_text("Delvis beviljad")
     helena.link("Skriv beslutsmeddelandet", "Beslutsmeddelande om")
-    helena.told(LETTER)
+    helena.expect_text(LETTER)
     with helena.page.expect_download() as download:
         helena.page.get_by_role("link", name="Brevet i Word").click()
     assert LETTER in extract_docx_text(download.value.path().read_bytes())
@@ -375,7 +375,7 @@ def sign_agreement(helena):
     if helena.scripted:  # the button of another form warns once of what it would leave behind
         helena.fill("Undertecknar för förbundet", "Någon annan")
         helena.page.get_by_role("button", name="Skicka för underskrift").click()
-        helena.told("Du har skrivit något på sidan som inte är sparat.")
+        helena.expect_text("Du har skrivit något på sidan som inte är sparat.")
     helena.press("Skicka för underskrift", "Överenskommelse om")
     helena.link("Registrera underskriften", "Registrera underskriften")
     helena.fill("Undertecknad den", "2017-03-02")
@@ -393,14 +393,14 @@ def sign_agreement(helena):
 def the_initiative_exists(helena):
     helena.place("Ansökningar", "Insatser", "Insatser")
     helena.link(NAME, NAME)
-    helena.told(re.compile("320"))
+    helena.expect_text(re.compile("320"))
 
 
 def the_public_reads(house):
     anyone = house.visitor()
     anyone.goto("/beviljade-insatser", "Insatser")
-    anyone.told(NAME)
-    anyone.told(re.compile("320"))
+    anyone.expect_text(NAME)
+    anyone.expect_text(re.compile("320"))
 
 
 def extract_docx_text(docx):

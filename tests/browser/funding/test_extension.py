@@ -62,17 +62,17 @@ def test_extension_without_new_funds_changes_dates_but_not_amounts(open_house, c
     chain.attest(house, helena)
     open_the_change(helena)
     helena.link("Skriv beslutsmeddelandet", "Beslutsmeddelande om")
-    helena.told(SAME)
+    helena.expect_text(SAME)
     helena.press(re.compile("^Skicka till"), "Beslutsmeddelande om")
     chain.sign_agreement(helena)
 
     fatima.log_in_by_request("fatima")
     open_the_initiative(fatima)
-    fatima.told(re.compile(r"1\smaj\s2017 – 30\sjuni\s2019"))
+    fatima.expect_text(re.compile(r"1\smaj\s2017 – 30\sjuni\s2019"))
     expect(fatima.page.locator("main")).to_contain_text("2019-08-29")  # the final report
     expect(fatima.page.locator("main")).not_to_contain_text("2019-03-01")
     fatima.goto("/insatser", "Insatser")
-    fatima.told(re.compile(r"avslutade: 480\s000\skr"))
+    fatima.expect_text(re.compile(r"avslutade: 480\s000\skr"))
 
 
 def open_the_initiative(visitor):
@@ -94,12 +94,12 @@ def apply_for_extension(fatima):
     fatima.fill("Skäl för ändringen", "Den sista gruppen behöver en termin till.")
     fatima.press("Spara och fortsätt", "Medlen")
     fatima.fill("Medfinansiering, 2019", "60 000")
-    fatima.told(re.compile(r"60\s000\skr mer"))
+    fatima.expect_text(re.compile(r"60\s000\skr mer"))
     fatima.fill("Medfinansiering, 2018", "240 000")
-    fatima.told(SAME)
+    fatima.expect_text(SAME)
     fatima.press("Spara och fortsätt", "Kontrollera ansökan")
     fatima.link("Granska och skicka in", "Skicka in ansökan")
-    fatima.told(SAME)
+    fatima.expect_text(SAME)
     fatima.choose("Jag har läst igenom ansökan och får skicka in den för organisationen")
     fatima.press("Skicka in ansökan", "")
 
@@ -113,7 +113,7 @@ def propose(helena):
     helena.press("Lämna ansökan till styrelsen", "")
     open_the_change(helena)
     helena.link("Skriv förslag till beslut", "Förslag till beslut")
-    helena.told(SAME)
+    helena.expect_text(SAME)
     helena.press("Spara förslaget", f"Lägg {NAME} på dagordningen")
     helena.press("Lägg på dagordningen", "")
 

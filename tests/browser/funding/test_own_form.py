@@ -74,7 +74,7 @@ def test_an_applicant_answers_a_short_form(open_house, clock, tmp_path):
     fatima.link("Granska och skicka in", "Skicka in ansökan")
     fatima.choose("Jag har läst igenom ansökan och får skicka in den för organisationen")
     fatima.press("Skicka in ansökan")
-    fatima.told(re.compile("diarienummer"))
+    fatima.expect_text(re.compile("diarienummer"))
     helena.goto(draft, "Vägen vidare")
     for words in ("En kollega", "Genomförandefas", "Utrustning och material"):
         expect(helena.page.locator("#svaren")).to_contain_text(words)
@@ -98,7 +98,7 @@ def fill_word_form(anyone, file):
     anyone.goto("/sok-medel")
     anyone.link(CALL, CALL)
     anyone.link("Läs alla frågor och hämta blanketten", "Frågorna i ansökan")
-    anyone.told(QUESTION)
+    anyone.expect_text(QUESTION)
     with anyone.page.expect_download() as download:
         anyone.page.get_by_role("link", name="Hämta blanketten i Word").click()
     document = docx.Document(download.value.path())
@@ -112,12 +112,12 @@ def fill_word_form(anyone, file):
 def paste_the_budget(fatima):
     page = fatima.page
     page.locator("#costs-0-text").evaluate(PASTE, ["", SHEET])
-    fatima.told("Lägg till en period och klistra in igen.")
+    fatima.expect_text("Lägg till en period och klistra in igen.")
     fatima.press("Lägg till en period", "Budget")
     page.locator("#costs-0-text").evaluate(PASTE, ["", SHEET])
-    fatima.told(re.compile(r"5 rader är inklistrade.*är inte med: .*Deltagarersättning"))
+    fatima.expect_text(re.compile(r"5 rader är inklistrade.*är inte med: .*Deltagarersättning"))
     expect(page.locator("[data-sum^=column]")).to_have_text(["629 843 kr", "10 948 167 kr"])
     page.locator("#applied-0-ore").fill("11 578 010")
-    fatima.told("Kostnader och finansiering stämmer överens.")
+    fatima.expect_text("Kostnader och finansiering stämmer överens.")
     fatima.press("Spara och räkna om", "Budget")
-    fatima.told("Delen Budget är sparad.")
+    fatima.expect_text("Delen Budget är sparad.")

@@ -60,7 +60,7 @@ def test_minutes_are_sent_back_corrected_signed_sealed_posted_and_archived(
     for visitor in (ingrid, rolf, helena):
         sign(visitor)
     helena.goto(f"/sammantraden/{DAY}/justering", ATTESTATION)
-    helena.told("Alla har justerat protokollet")
+    helena.expect_text("Alla har justerat protokollet")
     pdf = download_sealed_pdf(app, helena)
     anybody_checks_the_seal(house, pdf, tmp_path)
     the_notice_is_up(house, clock)
@@ -72,7 +72,7 @@ def lock_minutes(helena, span):
     helena.goto(f"/sammantraden/{DAY}/efter", "Efter mötet")
     helena.link("Lås protokollet", "Lås protokollet")
     helena.press(re.compile("^Lås protokollet och numrera"), ATTESTATION)
-    helena.told(span)
+    helena.expect_text(span)
 
 
 def the_chair_comments_and_is_ready(ingrid):
@@ -82,26 +82,26 @@ def the_chair_comments_and_is_ready(ingrid):
     beside.get_by_label("Din kommentar").fill(ASKED)
     with ingrid.turning(REVIEW):
         beside.get_by_role("button", name="Spara kommentaren").click()
-    ingrid.told(ASKED)
+    ingrid.expect_text(ASKED)
     ingrid.press("Klarmarkera protokollet", REVIEW)
-    ingrid.told("Du har klarmarkerat")
+    ingrid.expect_text("Du har klarmarkerat")
 
 
 def the_attester_sends_it_back(rolf):
     rolf.goto(f"/sammantraden/{DAY}/granskning", REVIEW)
-    rolf.told(ASKED)
+    rolf.expect_text(ASKED)
     rolf.page.get_by_text("Skicka tillbaka protokollet", exact=True).first.click()
     rolf.fill("Vad behöver rättas?", WRONG)
     rolf.press("Skicka tillbaka protokollet")
-    rolf.told(re.compile("skickat tillbaka protokollet"))
+    rolf.expect_text(re.compile("skickat tillbaka protokollet"))
 
 
 def the_secretary_corrects(helena):
     helena.goto("/oversikt")
-    helena.told(re.compile("Rolf Hedqvist skickade tillbaka"))
+    helena.expect_text(re.compile("Rolf Hedqvist skickade tillbaka"))
     helena.goto(f"/sammantraden/{DAY}/protokoll/skriv", "Protokoll")
     helena.open_paragraph("§ 62")
-    helena.told(ASKED)
+    helena.expect_text(ASKED)
     with helena.turning():
         helena.page.get_by_role("button", name=re.compile("^Markera som avslutad")).click()
     helena.goto(f"/sammantraden/{DAY}/protokoll/skriv", "Protokoll")
@@ -112,7 +112,7 @@ def the_secretary_corrects(helena):
 
 def the_chair_sees_what_changed(ingrid):
     ingrid.goto(f"/sammantraden/{DAY}/granskning", REVIEW)
-    ingrid.told("Texten har ändrats sedan du läste version 1")
+    ingrid.expect_text("Texten har ändrats sedan du läste version 1")
     beside = ingrid.page.get_by_role("complementary", name="Granskning av § 63")
     expect(beside.locator("ins")).to_contain_text(ADDED)
 
@@ -143,7 +143,7 @@ def anybody_checks_the_seal(house, pdf, folder):
         anyone.goto("/kontrollera", "Kontrollera ett dokument")
         anyone.page.get_by_role("main").locator("input[type=file]").set_input_files(file)
         anyone.press("Kontrollera dokumentet")
-        anyone.told(re.compile(words))
+        anyone.expect_text(re.compile(words))
 
 
 def flip_one_bit(pdf):
@@ -155,9 +155,11 @@ def the_notice_is_up(house, clock):
     anyone = house.visitor(width=320)
     clock.stop("2016-11-24T08:00")
     anyone.goto("/anslagstavla", "Anslagstavla")
-    anyone.told("Styrelsens protokoll den 18 november 2016 är justerat")
-    anyone.told("Bestäms när justeringen är anslagen")  # no member has posted it yet
-    anyone.told("torsdag 15 december 2016")  # taken down, three weeks and a day after the 23rd
+    anyone.expect_text("Styrelsens protokoll den 18 november 2016 är justerat")
+    anyone.expect_text("Bestäms när justeringen är anslagen")  # no member has posted it yet
+    anyone.expect_text(
+        "torsdag 15 december 2016"
+    )  # taken down, three weeks and a day after the 23rd
     assert "den 18 november 2016" in anyone.page.request.get("/anslagstavla/flode.xml").text()
 
 
@@ -166,7 +168,7 @@ def the_notice_comes_down_by_itself(app, house, clock):
     take_down_due_notices(app, watched_from=datetime(2016, 11, 23, 11, tzinfo=UTC))
     anyone = house.visitor()
     anyone.goto("/anslagstavla", "Anslagstavla")
-    anyone.told("Styrelsens protokoll den 18 november 2016 är justerat")
+    anyone.expect_text("Styrelsens protokoll den 18 november 2016 är justerat")
     clock.stop("2016-12-15T00:05")
     take_down_due_notices(app)
     anyone.goto("/anslagstavla", "Anslagstavla")
@@ -198,4 +200,4 @@ def the_year_is_archived(app, helena, folder):
     assert json.loads(verified.output)
     helena.log_in_by_request("helena")
     helena.goto(f"/sammantraden/{DAY}/efter", "Efter mötet")
-    helena.told("Nedtaget")
+    helena.expect_text("Nedtaget")

@@ -72,7 +72,7 @@ def plan_meeting(helena):
     helena.fill("Plats", seed_summons.PLACE)
     helena.fill("Detaljer", seed_summons.DETAILS)
     helena.press("Planera sammanträdet", "Dagordning")
-    helena.told("De fasta ärendena finns på dagordningen.")
+    helena.expect_text("De fasta ärendena finns på dagordningen.")
 
 
 def write_agenda(helena):
@@ -120,10 +120,10 @@ def send_summons(helena):
     helena.menu("Möten", "Sammanträden")
     helena.link("fredag 24 februari 2017", MEETING)
     helena.link("Granska och skicka kallelsen", "Granska kallelsen")
-    helena.told(SUS)
+    helena.expect_text(SUS)
     helena.press(re.compile(r"^Skicka kallelsen till \d+ personer$"))
     helena.goto(f"/sammantraden/{DAY}/kallelse", "Kallelsen")
-    helena.told(re.compile("Skickad av Helena Rosvall"))
+    helena.expect_text(re.compile("Skickad av Helena Rosvall"))
 
 
 def a_member_reads_the_summons(house):
@@ -131,7 +131,7 @@ def a_member_reads_the_summons(house):
     karin.menu("Möten", "Sammanträden")
     karin.link(re.compile("24 februari"), MEETING)
     karin.link("Läs handlingarna", "Handlingar")
-    karin.told(SUS)
+    karin.expect_text(SUS)
 
 
 def open_meeting_and_record_attendance(helena):
@@ -158,7 +158,7 @@ def open_meeting_and_record_attendance(helena):
     helena.fill("Justeringens dag", "2017-03-02")
     helena.fill("Justeringens tid", "10:00")
     helena.press("Spara uppdrag och tider", "Närvaro")
-    helena.told("Karin Wallmark")
+    helena.expect_text("Karin Wallmark")
 
 
 def mark_attendance(helena, name, *, present):
@@ -209,7 +209,7 @@ def resolve_edit_conflict(house, helena):
     else:
         helena.fill("Anteckningar efter beslutet", "Styrelsen tackar för informationen.")
         helena.press("Spara", "Någon annan har ändrat samma text")
-    helena.told("Frågan om webbplatsen tas upp igen i maj.")
+    helena.expect_text("Frågan om webbplatsen tas upp igen i maj.")
     own_text_field = helena.page.get_by_label("Din text")
     expect(own_text_field).to_have_text("Styrelsen tackar för informationen.")
     own_text_field.fill(
@@ -233,7 +233,7 @@ def lock_minutes(helena):
     helena.goto(f"/sammantraden/{DAY}/efter", "Efter mötet")
     helena.link("Lås protokollet", "Lås protokollet")
     helena.press(re.compile("^Lås protokollet och numrera"), "Justering av protokollet")
-    helena.told("§§ 1–14")
+    helena.expect_text("§§ 1–14")
 
 
 def attest(house, helena):
@@ -245,7 +245,7 @@ def attest(house, helena):
     helena.link("Läs och justera", "Justering av protokollet")
     sign(helena)
     helena.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
-    helena.told("Alla har justerat protokollet")
+    helena.expect_text("Alla har justerat protokollet")
 
 
 def sign(signer):
@@ -256,7 +256,7 @@ def sign(signer):
 def record_member_postings(helena):
     """The digital board has the notice already; the office records those of the three members."""
     helena.goto(f"/sammantraden/{DAY}", MEETING)
-    helena.told(re.compile("^Anslaget är inte uppsatt på"))
+    helena.expect_text(re.compile("^Anslaget är inte uppsatt på"))
     helena.link("Gå till anslagstavlan", "Anslag av protokollet")
     helena.press("Registrera anslaget på alla tavlor", "Anslag av protokollet")
     helena.link("Läs beviset om anslag", "Bevis om anslag")
@@ -268,8 +268,8 @@ def the_public_reads_the_notice(house):
     anyone = house.visitor()
     anyone.goto("/", "Samordningsförbundet Skellefteälven")
     anyone.link("Till anslagstavlan", "Anslagstavla")
-    anyone.told("Styrelsens protokoll den 24 februari 2017 är justerat")
-    anyone.told("torsdag 23 mars 2017")
+    anyone.expect_text("Styrelsens protokoll den 24 februari 2017 är justerat")
+    anyone.expect_text("torsdag 23 mars 2017")
     anyone.link("Så får du läsa protokollet", "Styrelsens protokoll den 24 februari 2017")
 
 
@@ -286,7 +286,7 @@ def take_extract(helena):
     for clause in SUS_DECISION:
         assert clause in extract_text
     helena.place("Möten", "Beslutsförteckning", "Beslutsförteckning 2017")
-    helena.told(re.compile("ställa sig bakom förslaget"))
+    helena.expect_text(re.compile("ställa sig bakom förslaget"))
 
 
 def extract_docx_text(docx):

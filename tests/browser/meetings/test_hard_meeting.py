@@ -187,8 +187,8 @@ def reply_by_email_link(member: Visitor, email_body: str) -> None:
     """Reply through the e-mail's link without logging in; opening it is not yet a reply."""
     member.goto(extract_link_path("Svara om du kommer", email_body), "Kommer du till sammanträdet?")
     member.press("Jag kommer", "Kommer du till sammanträdet?")
-    member.told("Tack. Vi räknar med att du kommer.")
-    member.told("Du kan ändra det tills sammanträdet öppnas.")
+    member.expect_text("Tack. Vi räknar med att du kommer.")
+    member.expect_text("Du kan ändra det tills sammanträdet öppnas.")
 
 
 def read_papers_by_email_link(member: Visitor, email_body: str, email: str) -> None:
@@ -302,7 +302,7 @@ def record_ballot(keys: Keys) -> None:
     keys.press("Enter")
     keys.choose(re.compile("^Ann Edvall"), "Nej")
     keys.send("Spara omröstningen", "Mötesläge")
-    keys.visitor.told(re.compile("3 ja, 1 nej"))
+    keys.visitor.expect_text(re.compile("3 ja, 1 nej"))
 
 
 def record_decision_and_close(keys: Keys) -> None:

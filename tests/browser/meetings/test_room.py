@@ -74,8 +74,8 @@ def test_two_secretaries_in_the_same_paragraph_see_both_texts(
     with helena.turning("Någon annan har ändrat samma text"):
         helena.fill(NOTES, "Styrelsen tackar.")
 
-    helena.told("Jonas Ekberg sparade före dig")
-    helena.told("Frågan tas upp igen i maj.")
+    helena.expect_text("Jonas Ekberg sparade före dig")
+    helena.expect_text("Frågan tas upp igen i maj.")
     helena.fill("Din text Anteckningar efter beslutet", "Styrelsen tackar. I maj igen.")
     helena.press("Spara min text", "Mötesläge")
     expect(helena.field(NOTES)).to_have_text("Styrelsen tackar. I maj igen.")

@@ -138,7 +138,7 @@ def test_a_copy_that_somebody_has_written_over_is_shown_beside_the_other_text(
     expect(helena.field(NOTES)).to_have_text("Jonas rader i rummet.")
     with helena.turning("Någon annan har ändrat samma text"):
         helena.page.get_by_role("button", name="Hämta tillbaka texten").click()
-    helena.told("Jonas rader i rummet.")
+    helena.expect_text("Jonas rader i rummet.")
     expect(helena.page.get_by_label("Din text")).to_have_text("Helenas rader på tåget.")
 
 

@@ -61,12 +61,12 @@ def test_a_stranger_asks_for_a_link_and_begins(app, open_house, clock, scripts):
     eva.goto("/")
     eva.link("Se vad ni kan söka för", "Sök medel")
     eva.link(CALL, CALL)
-    eva.told("Samverkan väger tungt.")
+    eva.expect_text("Samverkan väger tungt.")
     eva.link("Påbörja ansökan", "Påbörja ansökan")
     eva.fill("Förnamn", "Eva")
     eva.fill("E-postadress", "eva.ek@skolan.example")
     eva.press("Skicka länken till mig", "Påbörja ansökan")
-    eva.told("Fyll i efternamnet.")
+    eva.expect_text("Fyll i efternamnet.")
     eva.fill("Efternamn", "Ek")
     eva.press("Skicka länken till mig", "Kontrollera din e-post")
 
@@ -78,14 +78,14 @@ def test_a_stranger_asks_for_a_link_and_begins(app, open_house, clock, scripts):
     eva.press("Spara lösenordet och logga in", "Ansökan utan namn")
     eva.goto("/oversikt", acts.OVERVIEW)
     eva.link("Skriv klart ansökan utan namn", "Ansökan utan namn")
-    eva.told("tisdag 28 februari 2017")
+    eva.expect_text("tisdag 28 februari 2017")
     eva.link("Kontrollera vad som saknas", "Kontrollera ansökan")
     eva.link("Fyll i ”Organisationens namn”.", "Organisation")
     expect(eva.field("Organisationens namn")).to_be_visible()
 
     late = house.visitor()
     late.goto(link, "Länken kan inte användas")
-    late.told("Länken har redan använts.")
+    late.expect_text("Länken har redan använts.")
 
 
 @BOTH
@@ -93,14 +93,14 @@ def test_office_submits_a_paper_application(open_house, clock, scripts):
     helena = open_house(load_paper_application, scripts=scripts).visitor("helena")
     helena.goto("/ansokningar/1", "Vägen vidare")
     helena.link("Fyll i ansökan", "Kontrollera ansökan")
-    helena.told("Ansökan är komplett")
+    helena.expect_text("Ansökan är komplett")
     helena.link("Granska och skicka in", "Skicka in ansökan")
     helena.choose("Svaren är registrerade så som de står i ansökan")
     helena.fill("Kom in", "2017-02-13")
     helena.press("Skicka in ansökan", "Skicka in ansökan")
-    helena.told("Välj den inskannade filen")
+    helena.expect_text("Välj den inskannade filen")
     helena.page.get_by_label("Inkommen ansökan").set_input_files(
         {"name": "ansokan.pdf", "mimeType": "application/pdf", "buffer": one_page_pdf("Ansökan")}
     )
     helena.press("Skicka in ansökan", "Kvitto på ansökan")
-    helena.told(re.compile("Den har fått diarienummer"))
+    helena.expect_text(re.compile("Den har fått diarienummer"))

@@ -23,7 +23,7 @@ def test_a_year_goes_from_an_empty_budget_to_a_signed_annual_report(open_house, 
     lock_document(helena, PLAN)
     adopt_at_meeting(house, helena, clock, PLAN, "2016-11-18")
     helena.goto("/budget/2017", "Budget 2017")
-    helena.told(re.compile("Fastställd"))
+    helena.expect_text(re.compile("Fastställd"))
 
     clock.stop("2018-02-20T09:00")
     helena.log_in_by_request("helena")
@@ -83,14 +83,14 @@ def write_section_with_placeholder(helena):
     helena.link(re.compile("^Händelser av väsentlig"), "Händelser av väsentlig betydelse")
     text = helena.field("Text")
     text.fill("Resultatet blev , som {{budgeten}} sade.")
-    helena.told("Fältet {{budgeten}} finns inte.")
+    helena.expect_text("Fältet {{budgeten}} finns inte.")
     text.fill("Resultatet blev .")
     text.press("ArrowLeft")
     helena.field("Tal ur tabellerna").select_option("{{resultat}}")
     helena.page.get_by_role("button", name="Sätt in").click()
     expect(text).to_have_text("Resultatet blev {{resultat}}.")
     helena.press("Spara och visa")
-    helena.told(re.compile(r"Resultatet blev 100\s000\skr\."))
+    helena.expect_text(re.compile(r"Resultatet blev 100\s000\skr\."))
     helena.page.get_by_role("link", name=REPORT, exact=True).click()
     helena.wait_for_page(REPORT)
 
@@ -108,7 +108,7 @@ def write_missing_sections(helena):
 def lock_document(helena, title):
     helena.link("Granska och lås", "Granska och lås")
     helena.press("Lås dokumentet", title)
-    helena.told("Låst förslag")
+    helena.expect_text("Låst förslag")
 
 
 def adopt_at_meeting(house, helena, clock, title, day):
@@ -162,7 +162,7 @@ def close_meeting(helena):
 def the_board_signs(house, helena):
     ingrid = house.visitor("ingrid", width=320)
     ingrid.link("Läs och underteckna", "Underteckna årsredovisning 2017")
-    ingrid.told("Ingrid Sandahl, ordförande")
+    ingrid.expect_text("Ingrid Sandahl, ordförande")
     ingrid.confirm()
     ingrid.press("Underteckna", REPORT)
     open_document(helena, REPORT)
@@ -173,4 +173,4 @@ def the_board_signs(house, helena):
     scan = {"name": SCAN.filename, "mimeType": "application/pdf", "buffer": SCAN.content}
     helena.field("Skannad undertecknad sida").set_input_files(scan)
     helena.press("Registrera underskrifterna", REPORT)
-    helena.told("Nu är årsredovisningen undertecknad")
+    helena.expect_text("Nu är årsredovisningen undertecknad")

@@ -67,8 +67,8 @@ def test_office_imports_its_files_and_sends_its_first_summons(open_house, clock,
     set_up_association(tuva)
     import_folder(tuva, folder)
     tuva.goto("/forbundet/nummer")
-    tuva.told("Nästa blir § 57")
-    tuva.told("Nästa blir 2025-14")
+    tuva.expect_text("Nästa blir § 57")
+    tuva.expect_text("Nästa blir 2025-14")
     upload_letterhead(tuva)
     send_first_summons(tuva)
 
@@ -100,7 +100,7 @@ def set_up_association(tuva):
 def import_folder(tuva, folder):
     tuva.link("Importera", "Importera")
     drop_path(tuva, folder / "Protokoll")
-    tuva.told("Välj vad du vill importera")  # the dropped files wait for it
+    tuva.expect_text("Välj vad du vill importera")  # the dropped files wait for it
     tuva.page.get_by_role("radio", name="Tidigare protokoll").check()
     tuva.press("Förhandsgranska", REVIEW)
     for kind, name in (("Personer", moving.BOARD_LIST.name), ("Diarium", "Diarium 2025.xlsx")):
@@ -108,8 +108,8 @@ def import_folder(tuva, folder):
         tuva.page.get_by_role("radio", name=kind).check()
         with tuva.turning(REVIEW):
             drop_path(tuva, folder / name)
-    tuva.told("Budget.xls är i ett format som inte kan läsas här")
-    tuva.told("Åkerblad, Ann-Sofi | Ordf.")
+    tuva.expect_text("Budget.xls är i ett format som inte kan läsas här")
+    tuva.expect_text("Åkerblad, Ann-Sofi | Ordf.")
     tuva.press("Spara allt", SAVED)
     results = tuva.page.locator("td[data-label=Resultat]")
     expect(results).to_contain_text(["9 nya.", "5 nya.", "1 ny.", "1 ny."])
@@ -124,7 +124,7 @@ def upload_letterhead(tuva):
     tuva.link("Ladda upp logotyp och brevmall", "Logotyp och brevmall")
     choose_files(tuva, "Brevmall", DATA / "7-brevmall" / "Brevmall.docx")
     tuva.press("Ladda upp och visa", "Logotyp och brevmall")
-    tuva.told("Brevmall.docx")
+    tuva.expect_text("Brevmall.docx")
 
 
 def send_first_summons(tuva):
@@ -137,7 +137,7 @@ def send_first_summons(tuva):
     tuva.press("Planera sammanträdet", "28 november")
     tuva.link(re.compile("^Kallelse$"), "Granska kallelsen")
     tuva.press(re.compile(r"^Skicka kallelsen till \d+ personer$"))
-    tuva.told("Kallelsen är registrerad.")
+    tuva.expect_text("Kallelsen är registrerad.")
 
 
 def load_association_with_seven_members(session):
@@ -193,9 +193,9 @@ def test_imported_list_is_corrected_saved_and_undone(open_house, clock, tmp_path
         anna.get_by_label("Förnamn").press("Enter")
     tuva.press("Spara allt", SAVED)
     tuva.link("Personer och uppdrag", "Personer")
-    tuva.told("Ek, Anna Karin")
+    tuva.expect_text("Ek, Anna Karin")
 
     tuva.page.go_back()
     tuva.link("Ångra importen", "Ångra importen?")
     tuva.press("Ångra importen", "Importera")
-    tuva.told("Ångrad")
+    tuva.expect_text("Ångrad")

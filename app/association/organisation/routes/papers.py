@@ -52,7 +52,7 @@ def papers() -> ViewResponse:
     facts = (letterhead.data or {}) if (letterhead := branding_files.get(LETTERHEAD)) else {}
     return form.render(
         "association/organisation/papers.html",
-        worn=branding_files,
+        branding_files=branding_files,
         facts=facts,
         lacks_font=bool(facts.get("font")) and not libreoffice.has_font(facts["font"]),
         samples=[

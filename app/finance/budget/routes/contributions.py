@@ -53,7 +53,7 @@ def year(year: int) -> ViewResponse:
     return render_template(
         "finance/budget/contributions.html",
         contribution_year=contribution_year,
-        standings=queries.list_member_shares(contribution_year),
+        shares=queries.list_member_shares(contribution_year),
         day=clock.today(),
         events=audit_log.list_entries(session, contribution_year) if contribution_year else (),
         **year_context,
@@ -173,7 +173,7 @@ def ask(year: int) -> ViewResponse:
         form,
         year,
         "finance/budget/request.html",
-        standings=shares,
+        shares=shares,
         parts=_INSTALMENT_LABELS,
         chosen=instalment_count,
     )
@@ -198,7 +198,7 @@ def _render_member_page(
         year,
         "finance/budget/member.html",
         row=contribution,
-        standing=share,
+        share=share,
         day=clock.today(),
         may_manage=require_actor().may(HANDLE_BUDGET),
     )
@@ -256,7 +256,7 @@ def remind(year: int, member_id: int) -> ViewResponse:
     if not (ore := share.overdue(clock.today())):
         return redirect_to(".member", **url_args)
     return _render_with_current_version(
-        form, year, "finance/budget/remind.html", standing=share, ore=ore
+        form, year, "finance/budget/remind.html", share=share, ore=ore
     )
 
 

@@ -58,14 +58,14 @@ def check(application_id: int) -> ViewResponse:
             )
             for key, problems in groupby(outcome.lacks, key=lambda problem: problem.section)
         ],
-        hinders=len(outcome.hinders),
+        blockers=len(outcome.blockers),
         warnings=any(problem.level == "warning" for problem in outcome.lacks),
         may_submit=require_actor().may(SUBMIT_APPLICATION, access),
         comparison=ruling_queries.build_comparison(
             session, application, content=application_queries.get_answers(session, application.id)
         ),
         otherwise=application_queries.list_requested_changes(session, application),
-        override_address=_build_override_url(application_id, outcome.hinders),
+        override_address=_build_override_url(application_id, outcome.blockers),
     )
 
 
@@ -137,7 +137,7 @@ def submit(application: Application, _: Access) -> ViewResponse:
     return form.render(
         "funding/applying/submit.html",
         application=application,
-        hinders=[_format_problem(application.id, problem) for problem in outcome.hinders],
+        blockers=[_format_problem(application.id, problem) for problem in outcome.blockers],
         warnings=[
             _format_problem(application.id, problem)
             for problem in outcome.lacks

@@ -328,7 +328,7 @@ def list_remaining_problems(
     requested_keys = {point.key for point in completion.points}
     return tuple(
         problem
-        for problem in check_answers(session, application).hinders
+        for problem in check_answers(session, application).blockers
         if problem.section in requested_keys
     )
 

@@ -16,8 +16,7 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationEvent
 from app.funding.applications.domain.changes import build_declined_table, format_table_markup
 from app.funding.applications.models import Application
-from app.funding.applying import documents as papers
-from app.funding.applying import queries
+from app.funding.applying import documents, queries
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.services import proposals
 from app.kernel.core import clock
@@ -63,7 +62,7 @@ def decline_grant(
         session, actor, application, ApplicationEvent.CLOSE, log_text, reason=reason
     )
     application.declined_on = clock.today()
-    context = papers.build_decline_context(
+    context = documents.build_decline_context(
         session, application, reported_by=actor.name, reason=reason
     )
     title = f"{context['dokumenttyp']}, {application.name}"

@@ -28,8 +28,7 @@ from app.funding.applications.services import (
     register_in_case,
     store_scan,
 )
-from app.funding.applying import documents as papers
-from app.funding.applying import domain, queries
+from app.funding.applying import documents, domain, queries
 from app.funding.applying.domain import ExpectedSchedule, checks, completions, limits
 from app.funding.applying.queries import check_change_submittable
 from app.funding.applying.services import questions
@@ -62,10 +61,10 @@ def create_submission(
     content = {"sections": sections, "files": [asdict(file) for file in files]}
     number = queries.get_last_submission_number(session, application.id) + 1
     submitted_by = actor.name if actor else audit_log.SYSTEM_NAME
-    details = papers.SubmissionDetails(
+    details = documents.SubmissionDetails(
         number, clock.now(), submitted_by, checks.hash_submission(content)
     )
-    context = papers.build_application_context(
+    context = documents.build_application_context(
         session, application, sections, files, submission=details
     )
     submission = Submission(
@@ -83,7 +82,7 @@ def create_submission(
             context,
             kinds.ANSOKAN.properties(context, details.at),
             actor=actor,
-            filename=papers.build_application_filename(application, number),
+            filename=documents.build_application_filename(application, number),
             title=f"Ansökan {application.name}".strip(),
         ),
     )
@@ -92,9 +91,11 @@ def create_submission(
     return submission
 
 
-def _list_attached_files(session: Session, application: Application) -> list[papers.AttachedFile]:
+def _list_attached_files(
+    session: Session, application: Application
+) -> list[documents.AttachedFile]:
     return [
-        papers.AttachedFile(
+        documents.AttachedFile(
             attachment.title, attachment.file_version.filename, attachment.file_version.sha256
         )
         for attachment in application_queries.list_attachments(session, application.id)
@@ -109,14 +110,16 @@ def render_draft_document(session: Session, application: Application) -> file_se
     rendered = file_services.render_document(
         session, kinds.ANSOKAN, context, kinds.ANSOKAN.properties(context, made_at)
     )
-    return file_services.RenderedFile(papers.build_application_filename(application, 0), rendered)
+    return file_services.RenderedFile(
+        documents.build_application_filename(application, 0), rendered
+    )
 
 
 def build_draft_context(session: Session, application: Application) -> Context:
     """Build the application's template data from its current answers."""
     answers = application_queries.get_answers(session, application.id)
     files = _list_attached_files(session, application)
-    return papers.build_application_context(session, application, answers, files)
+    return documents.build_application_context(session, application, answers, files)
 
 
 def list_problems(
@@ -150,7 +153,7 @@ class CheckResult:
     # All errors and warnings.
     lacks: tuple[FormProblem, ...]
     # The errors that block submission.
-    hinders: tuple[FormProblem, ...]
+    blockers: tuple[FormProblem, ...]
     states: Mapping[str, checks.SectionState]
 
 
@@ -284,7 +287,7 @@ def submit_application(
     reason = late_reason.strip()
     late = is_late(application, arrived_on) and not reason
     facts = application_domain.ApplicationFacts(
-        missing=len(check_answers(session, application).hinders), after_last_day=late
+        missing=len(check_answers(session, application).blockers), after_last_day=late
     )
     application_domain.APPLICATION_MACHINE.next_state(
         application.state, application_domain.ApplicationEvent.SUBMIT, facts

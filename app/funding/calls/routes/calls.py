@@ -17,7 +17,7 @@ from app.funding.applications.routes import (
     build_invitation_url,
     pages,
 )
-from app.funding.applying.services.submissions import extend_submission_deadline as open_again
+from app.funding.applying.services.submissions import extend_submission_deadline
 from app.funding.calls import queries, services
 from app.funding.calls.domain import CALL_WORDS, questions
 from app.funding.calls.forms import CallForm, NewCallForm, ReopenForm
@@ -161,7 +161,7 @@ def call_reopen(call_id: int, application_id: int) -> ViewResponse:
     target_call, draft = _get_call_draft_or_404(call_id, application_id)
     form = ReopenForm()
     if form.run_on_submit(
-        open_again, application_id=draft.id, link=build_application_url(draft.id)
+        extend_submission_deadline, application_id=draft.id, link=build_application_url(draft.id)
     ):
         message = "Ansökan är öppnad. De som skriver den får ett e-postmeddelande."
         return flash_and_redirect(message, "applications.call", call_id=call_id)

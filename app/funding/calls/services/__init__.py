@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.funding.applications import services
 from app.funding.applications.domain.tailoring import FormPreset, build_preset_form, serialize_form
 from app.funding.applications.models import Application, Call
-from app.funding.applications.queries.calls import get_call as call_by_id
+from app.funding.applications.queries.calls import get_call
 from app.funding.applications.services import Colleague, record_audit
 from app.funding.applying.services import collaborators, drafts
 from app.funding.payments.domain import require_no_personal_numbers
@@ -68,7 +68,7 @@ def edit_call(
         DomainError: on ``title``, ``text`` or ``closes_on``.
     """
     _validate_facts(facts)
-    call = call_by_id(session, call_id)
+    call = get_call(session, call_id)
     earlier = editing.save(session, call, _to_column_values(facts), version=version, labels=_LABELS)
     if earlier is not None:
         record_audit(
@@ -94,7 +94,7 @@ def _to_column_values(facts: CallFacts) -> dict[str, object]:
 
 def publish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
     """Publish a call unless it is already published; refuse one with a personnummer."""
-    call = call_by_id(session, call_id)
+    call = get_call(session, call_id)
     if call.published_at is None:
         require_no_personal_numbers(title=call.title, text=call.text, criteria=call.criteria)
         call.published_at = clock.now()
@@ -104,7 +104,7 @@ def publish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
 
 def unpublish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
     """Unpublish a call; applications already begun can still be finished."""
-    call = call_by_id(session, call_id)
+    call = get_call(session, call_id)
     if call.published_at is not None:
         call.published_at = None
         record_audit(
@@ -131,7 +131,7 @@ def invite_to_call(
         DomainError: on ``family_name`` or ``email``; ``application.call_closed`` after the last
             day.
     """
-    call = call_by_id(session, call_id)
+    call = get_call(session, call_id)
     if call.closes_on is not None and clock.today() > call.closes_on:
         raise DomainError("application.call_closed")
     person = services.ensure_applicant_login(

@@ -8,7 +8,7 @@ from app.funding.applications.domain import answers, merging, refusals, tailorin
 from app.funding.applications.domain.form import Answers, Section
 from app.funding.applications.domain.tailoring import START_WORDS
 from app.funding.applications.models import Call
-from app.funding.applications.queries.calls import get_call as call_by_id
+from app.funding.applications.queries.calls import get_call
 from app.funding.applications.services import record_audit
 from app.funding.calls.domain import questions
 from app.kernel.core.actor import Actor
@@ -21,7 +21,7 @@ def reset_form_to_preset(
     session: Session, *, actor: Actor, call_id: int, start: tailoring.FormPreset
 ) -> Call:
     """Replace a call's form with a preset; the audit log keeps the old one."""
-    call = call_by_id(session, call_id)
+    call = get_call(session, call_id)
     log_text = f"bytte frågorna i utlysningen {call.title} till {START_WORDS[start].lower()}"
     _store_form(session, actor, call, tailoring.build_preset_form(start), log_text)
     return call
@@ -47,7 +47,7 @@ def change_form(
         DomainError: on ``own``, when a question cannot be asked.
         EditConflict: when somebody else has changed the same since ``version``.
     """
-    call = call_by_id(session, call_id)
+    call = get_call(session, call_id)
     form = call.form
     page = (
         questions.build_part_editor(form, part) if part else questions.build_overview_editor(form)

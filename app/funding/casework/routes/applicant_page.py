@@ -213,7 +213,7 @@ def _load_applicant_facts(
         decided_on=application.decided_on,
         agreement=agreement,
         agreed_on=agreed_on,
-        missing=len(draft_check.hinders) if draft_check else 0,
+        missing=len(draft_check.blockers) if draft_check else 0,
         late=is_late(application, clock.today()),
         declined=application.declined_on is not None,
         last_decision=decision.kind if decision else None,
@@ -249,9 +249,9 @@ def _build_continue_writing_step(
 ) -> dict[str, str]:
     """Build the link to the first page with an error, or text if no answer can fix it."""
     # No answer can fix it.
-    if blocker := next((problem for problem in draft_check.hinders if not problem.field), None):
+    if blocker := next((problem for problem in draft_check.blockers if not problem.field), None):
         return {"text": blocker.text}
-    key = draft_check.hinders[0].section
+    key = draft_check.blockers[0].section
     return {
         "label": f"Fortsätt skriva: {completions.map_section_titles(application.form)[key]}",
         "href": build_section_url(application.id, key),
@@ -344,7 +344,7 @@ def sent_letter(application: Application, _: domain.Access) -> ViewResponse:
     letter = db.or_404(ruling_queries.find_sent_letter(db.session(), application.id))
     context = db.or_404(letter.file_version.data)
     return render_template(
-        "funding/casework/told.html", application=application, d=context, sent=letter
+        "funding/casework/applicant_letter.html", application=application, d=context, sent=letter
     )
 
 
@@ -356,7 +356,7 @@ def offered_agreement(application: Application, _: domain.Access) -> ViewRespons
     if agreement.state is AgreementState.DRAFT:
         raise NotFound
     return render_template(
-        "funding/casework/agreement_told.html",
+        "funding/casework/applicant_agreement.html",
         application=application,
         d=db.or_404(db.or_404(agreement.file_version).data),
         agreement=agreement,
@@ -373,7 +373,7 @@ def given_opinions(application: Application, _: domain.Access) -> ViewResponse:
     if application.outcome is None:
         raise NotFound
     return render_template(
-        "funding/casework/opinions_told.html",
+        "funding/casework/applicant_opinions.html",
         application=application,
         rounds=preparation_queries.list_rounds(session, application.id),
     )

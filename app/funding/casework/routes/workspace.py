@@ -256,7 +256,7 @@ def render_preparation_panel(
     return ui.render_partial(
         "funding/casework/_preparation_panel.html",
         application=application,
-        standing=preparation,
+        round_=preparation,
         visible=opinions.can_see_round_opinions(
             session, actor=actor, access=access, round_=preparation
         ),
@@ -296,7 +296,7 @@ def render_board_panel(
         in_effect=in_effect,
         paragraph=paragraph,
         clauses=ruling_queries.get_clauses(in_effect, paragraph) if in_effect and paragraph else (),
-        standing=proposals.list_meetings_with_case(session, application)[:1] if on_agenda else (),
+        placements=proposals.list_meetings_with_case(session, application)[:1] if on_agenda else (),
         meeting_has_begun=on_agenda and proposals.meeting_has_begun(session, application),
         waiting=ruling_queries.find_paragraph_awaiting_ruling(session, application)
         if on_agenda

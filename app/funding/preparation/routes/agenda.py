@@ -79,7 +79,7 @@ def put_on_agenda(application: Application, access: Access) -> ViewResponse:
         saved=ruling,
         position=get_position(latest_round),
         clauses=compose_stored_clauses(session, application, proposal),
-        standing=placements,
+        placements=placements,
         on_agenda=on_agenda,
         open_round=open_round,
         ready=on_agenda or has_position or application.state is ApplicationState.READY_FOR_BOARD,

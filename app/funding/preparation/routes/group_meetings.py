@@ -132,7 +132,7 @@ def group_meeting(meeting_id: int) -> ViewResponse:
     return form.render(
         "funding/preparation/group_meeting.html",
         meeting=meeting,
-        keeper=can_edit,
+        can_edit=can_edit,
         rounds=rounds,
         answers={row.id: get_effective_answers(session, row.application_id) for row in rounds},
         hidden=_get_hidden_round_ids(rounds),
@@ -210,7 +210,7 @@ def group_report(meeting_id: int) -> ViewResponse:
         d=context,
         file=file,
         is_up_to_date=file is not None and file.data == context,
-        keeper=can_edit,
+        can_edit=can_edit,
     )
 
 

@@ -56,7 +56,7 @@ class _OpinionContext:
 
     application: Application
     access: domain.Access
-    standing: Preparation
+    round_: Preparation
     own_opinions: list[Opinion]
     chosen: Opinion
 
@@ -65,15 +65,13 @@ class _OpinionContext:
         """Say whether the opinion can still be written."""
         is_in_preparation = self.application.state is domain.ApplicationState.IN_PREPARATION
         return (
-            self.standing.open
-            and is_in_preparation
-            and self.chosen.state is domain.OpinionState.OPEN
+            self.round_.open and is_in_preparation and self.chosen.state is domain.OpinionState.OPEN
         )
 
     @property
     def late(self) -> bool:
         """Say whether the day for the opinion has passed without one."""
-        due = self.standing.by_when
+        due = self.round_.by_when
         return self.writable and due is not None and due < clock.today()
 
 
@@ -167,14 +165,14 @@ def _render_opinion_page(context: _OpinionContext, form: OpinionForm) -> ViewRes
     session, application, actor = db.session(), context.application, require_actor()
     return form.render(
         "funding/preparation/opinion.html",
-        desk=context,
+        opinion_page=context,
         application=application,
         answers=application_queries.get_effective_answers(session, application.id),
         comparison=ruling_queries.build_comparison(session, application),
         years=queries.list_applied_years(session, application.id),
         files=application_queries.list_effective_attachments(session, context.access),
         visible=can_see_round_opinions(
-            session, actor=actor, access=context.access, round_=context.standing
+            session, actor=actor, access=context.access, round_=context.round_
         ),
         hints=services.list_own_recusal_hints(
             session,

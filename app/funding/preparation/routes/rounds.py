@@ -127,7 +127,7 @@ def preparation_times(application_id: int) -> ViewResponse:
             "applications.preparation", application_id, "Tiden är ändrad."
         )
     template = "funding/preparation/preparation_times.html"
-    return form.render(template, application=application, standing=round_)
+    return form.render(template, application=application, round_=round_)
 
 
 def _get_open_round_or_404(application_id: int) -> tuple[Application, Preparation]:
@@ -148,9 +148,7 @@ def position(application_id: int) -> ViewResponse:
     if form.save_on_submit(services.set_position, application):
         message = "Gruppens ställningstagande är sparat."
         return routes.redirect_to_page("applications.preparation", application_id, message)
-    return form.render(
-        "funding/preparation/position.html", application=application, standing=round_
-    )
+    return form.render("funding/preparation/position.html", application=application, round_=round_)
 
 
 @routes.pages.route(f"{_PAGE}/utan", methods=GET_POST)

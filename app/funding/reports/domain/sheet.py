@@ -12,7 +12,7 @@ from typing import Any
 from app.funding.agreements.domain import GrantedLine
 from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, FigureCount, Gender, Listing, Measure
-from app.funding.figures.domain import goals as judging
+from app.funding.figures.domain import goals as goal_rules
 from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.goals import GoalResult, GoalVerdict, JudgedGoal
 from app.funding.reports.domain import Period
@@ -198,10 +198,10 @@ class Sheet:
         yield "own_ongoing", Question("Pågående vid periodens slut enligt er egen lista")
 
     def _iter_goal_questions(self) -> Iterator[tuple[str, Question]]:
-        verdicts = {verdict.value: label for verdict, label in judging.VERDICT_WORDS.items()}
+        verdicts = {verdict.value: label for verdict, label in goal_rules.VERDICT_WORDS.items()}
         if self.period.final:
             del verdicts[GoalVerdict.OPEN]  # rule GOAL
-        measures = {"": "Vi skriver resultatet själva", **judging.COMPUTED}
+        measures = {"": "Vi skriver resultatet själva", **goal_rules.COMPUTED}
         for key in self.goals:
             if self.individual:
                 yield (
@@ -218,7 +218,8 @@ class Sheet:
         return {
             f"{key}-measure": measure
             for key, goal in self.goals.items()
-            if self.individual and (measure := judging.suggest_measure(goal.get("indicator") or ""))
+            if self.individual
+            and (measure := goal_rules.suggest_measure(goal.get("indicator") or ""))
         }
 
     def carry_over_answers(self, previous: Mapping[str, Any], until: date) -> dict[str, Any]:
@@ -301,8 +302,8 @@ class Sheet:
     def result(self, key: str) -> GoalResult:
         """Return a goal's result, computed from the figures or parsed from its text."""
         if measure := self.text(f"{key}-measure"):
-            return judging.compute_result(measure, [*self.before, *self.counts], self.choices)
-        return judging.parse_result(self.text(f"{key}-result"))
+            return goal_rules.compute_result(measure, [*self.before, *self.counts], self.choices)
+        return goal_rules.parse_result(self.text(f"{key}-result"))
 
     def outcome(self, key: str) -> JudgedGoal:
         """Return a goal with its reported result, verdict and comment."""
@@ -436,7 +437,7 @@ def _check_goal(sheet: Sheet, key: str) -> Iterator[DomainError]:
     elif (
         goal.verdict is GoalVerdict.REACHED
         and not goal.comment
-        and judging.meets_target(goal.target, result) is False
+        and goal_rules.meets_target(goal.target, result) is False
     ):
         yield DomainError("goal.disagrees", field=f"{key}-verdict", **details)
 

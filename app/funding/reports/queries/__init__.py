@@ -339,7 +339,7 @@ class Situation:
     """A year's overview of all initiatives (Läget i insatserna)."""
 
     year: int
-    standings: Sequence[InitiativeYear]
+    initiative_years: Sequence[InitiativeYear]
     results: ParticipantResults
     summary: str
     outside: Sequence[str]  # initiatives of the year that have reported it outside Klubba
@@ -411,7 +411,7 @@ def load_situation(
         )
 
     year_results = compute_year_results(year)
-    standings = [
+    initiative_years = [
         build_initiative_year(report_schedule)
         for report_schedule in relevant_schedules
         if year in get_reporting_years(report_schedule)
@@ -419,7 +419,7 @@ def load_situation(
     # A part of a year, or of its initiatives, is not compared with a whole one.
     is_closed = all(
         _closes_year(initiative_year.latest)
-        for initiative_year in standings
+        for initiative_year in initiative_years
         if initiative_year.latest
     )
     is_complete = is_closed and not list_unreported_names(relevant_schedules, year)
@@ -433,7 +433,9 @@ def load_situation(
         and year not in get_reporting_years(report_schedule)
     ]
     summary = year_results.summary(before.whole["participants"] if before else None)
-    return Situation(year, standings, year_results, summary, list(dict.fromkeys(outside)), before)
+    return Situation(
+        year, initiative_years, year_results, summary, list(dict.fromkeys(outside)), before
+    )
 
 
 def map_reported_figures(

@@ -163,5 +163,5 @@ def _build_panel(totals: InitiativeResults | None) -> InitiativePanel | None:
     return InitiativePanel(
         _RESULTS,
         "funding/reports/_results.html",
-        {"so_far": totals, "goals": goals, "counted": counted},
+        {"totals": totals, "goals": goals, "counted": counted},
     )

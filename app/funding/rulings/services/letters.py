@@ -16,8 +16,7 @@ from app.funding.applications.documents import Context
 from app.funding.applications.domain import ApplicationEvent, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.applications.services import advance_application, record_audit, register_in_case
-from app.funding.rulings import documents as papers
-from app.funding.rulings import queries
+from app.funding.rulings import documents, queries
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -45,7 +44,7 @@ def get_decision_and_letter(
     if sent_letter is not None and sent_letter.file_version.data is not None:
         return decision, sent_letter.file_version.data
     last_day = notice_board.find_last_day_to_appeal(session, paragraph.record_id)
-    context = papers.build_letter_context(
+    context = documents.build_letter_context(
         session, application, decision, paragraph, appeal_ends=last_day
     )
     return decision, context

@@ -19,8 +19,7 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect
 from app.kernel.mail import statuses
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda import documents as papers
-from app.meetings.agenda import domain, queries, services
+from app.meetings.agenda import documents, domain, queries, services
 from app.meetings.agenda.domain import changes, journey, replying
 from app.meetings.agenda.forms import SendForm
 from app.meetings.agenda.models import Meeting, Summons
@@ -159,7 +158,7 @@ def _build_send_form(meeting: Meeting) -> SendForm:
     If the summons has been sent since the page was shown, the submitted version is accepted.
     """
     session = db.session()
-    context = papers.build_summons_context(
+    context = documents.build_summons_context(
         session, meeting, queries.find_last_summons_with_document(session, meeting.id)
     )
     form = SendForm(version=editing.content_version(context))
@@ -174,7 +173,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     session = db.session()
     newest = sending.find_last_summons(session, meeting.id)
     previous_summons = queries.find_last_summons_with_document(session, meeting.id)
-    context = papers.build_summons_context(session, meeting, previous_summons)
+    context = documents.build_summons_context(session, meeting, previous_summons)
     changed = previous_summons is None or bool(context["andringar"])
     summons_days = organisation_queries.get_charter(session).summons_days
     whole = sending.load_meeting_whole(session, meeting)

@@ -29,8 +29,7 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db
 from app.kernel.mail.outbox import messages_about
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda import documents as papers
-from app.meetings.agenda import domain, notifications, queries
+from app.meetings.agenda import documents, domain, notifications, queries
 from app.meetings.agenda.domain import MeetingEvent, MeetingFacts, SummonsKind, changes
 from app.meetings.agenda.domain.by_link import PACKET_WAIT
 from app.meetings.agenda.domain.journey import map_annex_names_by_sha256, scan_summons
@@ -170,7 +169,7 @@ def send_summons(
         return newest
     late = _confirm_lateness(session, meeting, accepted=late_accepted)
     previous_summons = queries.find_last_summons_with_document(session, meeting.id)
-    context = papers.build_summons_context(session, meeting, previous_summons)
+    context = documents.build_summons_context(session, meeting, previous_summons)
     if previous_summons and not context["andringar"]:
         raise DomainError("summons.nothing_changed")
     convened = sending.load_convened(session, meeting)
@@ -182,7 +181,7 @@ def send_summons(
         KALLELSE,
         context,
         actor=actor,
-        filename=papers.summons_filename(meeting, version),
+        filename=documents.summons_filename(meeting, version),
         title=f"Kallelse {meeting.day.text}",
         after=previous_summons.file_version if previous_summons else None,
     )
@@ -402,7 +401,7 @@ def _send_to_recipients(
 
 def build_draft_context(session: Session, meeting: Meeting) -> dict[str, Any]:
     """Return the template context that the summons would have today; nothing is stored."""
-    return papers.build_summons_context(
+    return documents.build_summons_context(
         session, meeting, queries.find_last_summons_with_document(session, meeting.id)
     )
 
@@ -424,7 +423,7 @@ def render_summons(session: Session, day: date, _paragraph: int | None) -> Rende
     sent = queries.find_last_summons_with_document(session, meeting.id)
     if sent is None or sent.file_version is None:
         return RenderedFile(
-            papers.summons_filename(meeting, 1), render_draft_summons(session, meeting)
+            documents.summons_filename(meeting, 1), render_draft_summons(session, meeting)
         )
     file = sent.file_version
     return RenderedFile(file.filename, Rendered(files.read_content(file), file.sha256, ()))

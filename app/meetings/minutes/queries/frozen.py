@@ -5,8 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, case, false, func, or_, select, true
-from sqlalchemy import extract as part_of
+from sqlalchemy import ColumnElement, Select, and_, case, extract, false, func, or_, select, true
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.organisation import queries as organisation
@@ -293,8 +292,8 @@ def _select_decision_years(*, states: Sequence[MeetingState]) -> Statement:
     numbered = select(Paragraph.id).where(
         Paragraph.meeting_id == Meeting.id, Paragraph.number.is_not(None)
     )
-    klubba_years = select(part_of("year", Meeting.held_on).label("year"), false().label("earlier"))
-    imported_years = select(part_of("year", EarlierMinutes.held_on), true())
+    klubba_years = select(extract("year", Meeting.held_on).label("year"), false().label("earlier"))
+    imported_years = select(extract("year", EarlierMinutes.held_on), true())
     return klubba_years.where(Meeting.state.in_(states), numbered.exists()).union(imported_years)
 
 

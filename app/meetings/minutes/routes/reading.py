@@ -39,7 +39,7 @@ from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.queries import frozen, writing
 from app.meetings.minutes.queries.frozen import DecisionRow
 from app.meetings.minutes.queries.treatments import list_confirmations
-from app.meetings.minutes.routes.problems import list_problem_links as list_problems
+from app.meetings.minutes.routes.problems import list_problem_links
 from app.meetings.minutes.services import access, attestation, freezing
 from app.meetings.minutes.services.closing import close_and_freeze
 from app.meetings.minutes.services.writing import dismiss_unsaved_text
@@ -302,8 +302,8 @@ def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
         "meetings/minutes/freeze.html",
         meeting=meeting,
         facts=facts,
-        errors=list_problems(meeting.day, problems, Severity.ERROR),
-        warnings=list_problems(meeting.day, problems, Severity.WARNING),
+        errors=list_problem_links(meeting.day, problems, Severity.ERROR),
+        warnings=list_problem_links(meeting.day, problems, Severity.WARNING),
         unsaved=queries.list_unsaved_texts(session, meeting.id),
         left_out=freezing.list_texts_missing_from_word(session, facts),
         signers=[

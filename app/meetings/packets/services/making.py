@@ -27,8 +27,7 @@ from app.kernel.core.days import date_slug
 from app.kernel.core.settings import absolute_url
 from app.kernel.core.state_machine import JobState
 from app.kernel.database import db, erasure
-from app.kernel.database.storage import get_storage
-from app.kernel.database.storage import temp_directory as folder_for
+from app.kernel.database.storage import get_storage, temp_directory
 from app.kernel.jobs.job_queue import JobQueue, Lease
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.queries.by_link import lock_emails_waiting_for_packet
@@ -162,7 +161,7 @@ def _build_packet(lease: Lease) -> None:
         packet.total_papers = 1 + len(contents.papers)
     while emails_wait and scan_next_file():  # no annex is e-mailed before it has been scanned
         _save_progress(lease, 0)
-    with folder_for("packet") as folder, TemporaryFile() as file:
+    with temp_directory("packet") as folder, TemporaryFile() as file:
         summons = _write_part(
             convert_office_file(summons_docx, ".docx"), "", folder / "kallelse.pdf"
         )

@@ -82,7 +82,7 @@ def publish_audit(year: int, name: str, file_id: int) -> ViewResponse:
         "reporting/annual_report/publish_audit.html",
         document=document,
         report=report,
-        finds=audits.list_findings(db.session(), report),
+        findings=audits.list_findings(db.session(), report),
     )
 
 

@@ -59,7 +59,7 @@ def freeze(year: int, name: str) -> ViewResponse:
         document=document,
         stopping=build_flaw_rows(document, [flaw for flaw in flaws if flaw.stops]),
         warnings=build_flaw_rows(document, [flaw for flaw in flaws if not flaw.stops]),
-        finds=screening.list_unapproved_findings(
+        findings=screening.list_unapproved_findings(
             db.session(), draft.scan_for_personal_numbers(document.path)
         ),
     )
@@ -264,7 +264,7 @@ def send(year: int, name: str) -> ViewResponse:
         document=document,
         file=file,
         changed=changed,
-        finds=findings,
+        findings=findings,
     )
 
 
@@ -330,7 +330,7 @@ def publish(year: int, name: str) -> ViewResponse:
         service_args = {"document_id": document.id, "public": True}
         if not (is_answer and form.run_on_submit(sending.set_published, **service_args)):
             return form.render(
-                "reporting/annual_report/publish.html", document=document, finds=findings
+                "reporting/annual_report/publish.html", document=document, findings=findings
             )
     else:
         routes.run_document_service(sending.set_published, document, public=make_public)

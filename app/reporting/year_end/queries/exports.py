@@ -232,12 +232,17 @@ def _build_description_facts(
 
 def _build_participant_facts(reported: reports.Situation, initiative: Initiative) -> Facts:
     """Return an initiative's reported counts, volume included; empty without a report."""
-    standing = next(
-        (candidate for candidate in reported.standings if candidate.initiative is initiative), None
+    initiative_year = next(
+        (
+            candidate
+            for candidate in reported.initiative_years
+            if candidate.initiative is initiative
+        ),
+        None,
     )
-    if standing is None or standing.latest is None:
+    if initiative_year is None or initiative_year.latest is None:
         return {}
-    source = f"Rapporterna. {standing.reporting}"
+    source = f"Rapporterna. {initiative_year.reporting}"
     line = {key: count or 0 for key, count in reported.results.lines.get(initiative.id, {}).items()}
-    total = line["participants"] + line["volume"] if line else standing.attended
+    total = line["participants"] + line["volume"] if line else initiative_year.attended
     return {key: Fact(count, source) for key, count in (line | {"participants": total}).items()}

@@ -13,8 +13,7 @@ from app.association.organisation.domain import BodyKind, PartyType
 from app.kernel.core.actor import Role
 from app.kernel.text.cleaning import clean_line, fold_for_search
 from app.kernel.text.swedish import format_day
-from app.site.imports.domain import mentions as told
-from app.site.imports.domain import people_lists
+from app.site.imports.domain import mentions, people_lists
 from app.site.imports.domain.mapping import Mapper
 from app.site.imports.domain.mentions import MentionKind
 from app.site.imports.domain.people_lists import NON_BODY_ROLES, ROLES, Facts, PersonEntry
@@ -79,21 +78,21 @@ def read_people(source: Source, context: Context, mapper: Mapper) -> Iterator[Im
 def _build_person_row(entry: PersonEntry, file_defaults: Facts, context: Context) -> ImportRow:
     facts, doubts = file_defaults | entry.above | entry.own_facts, dict(entry.doubts)
     role = facts.get(MentionKind.ROLE, "")
-    if role == told.SECOND_VICE:
+    if role == mentions.SECOND_VICE:
         role, doubts["role"] = Role.REGULAR, "Andre vice ordförande läggs in som ledamot."
     if not role and facts.get(MentionKind.ORDER) and MentionKind.ORDER in entry.own_facts:
         role = Role.SUBSTITUTE
-    body = told.resolve_body_name(facts.get(MentionKind.BODY, context.board), context)
+    body = mentions.resolve_body_name(facts.get(MentionKind.BODY, context.board), context)
     group = body if not role and body != context.board else ""  # named, but without a role
     body = "" if role in NON_BODY_ROLES or not role else body
     if group:
         # A term stated once for the file applies only to the board
         facts = entry.above | entry.own_facts
-    member = told.resolve_member_name(
+    member = mentions.resolve_member_name(
         clean_line(fold_for_search(facts.get(MentionKind.MEMBER, ""))), context
     )
     email = facts.get(MentionKind.EMAIL, "")
-    given_name, family_name, is_split_certain = told.split_name(
+    given_name, family_name, is_split_certain = mentions.split_name(
         clean_line(facts.get(MentionKind.NAME, "")), email
     )
     values: dict[str, Any] = {
@@ -108,7 +107,7 @@ def _build_person_row(entry: PersonEntry, file_defaults: Facts, context: Context
         **_parse_term(facts, entry.own_facts, doubts, context if body == context.board else None),
     }
     source_text = "\n".join(entry.read)
-    if facts.get(MentionKind.NAME) == told.VACANT:
+    if facts.get(MentionKind.NAME) == mentions.VACANT:
         return ImportRow(VACANT.name, values, source_text, entry.where)
     if not is_split_certain:
         doubts |= dict.fromkeys(("given_name", "family_name"), "Är namnet delat på rätt ställe?")

@@ -6,8 +6,7 @@ from dataclasses import dataclass, field, replace
 
 from app.association.organisation.domain import ROLE_WORDS
 from app.kernel.core.actor import Role
-from app.site.imports.domain import flow
-from app.site.imports.domain import mentions as told
+from app.site.imports.domain import flow, mentions
 from app.site.imports.domain.headers import TableHeader, split_stacked_tables
 from app.site.imports.domain.mapping import Mapper
 from app.site.imports.domain.mentions import Mention, MentionKind, find_mentions
@@ -319,7 +318,7 @@ class _Reader:
             cells.pop("telephone", None)
         column_facts = {
             MentionKind.ROLE: entry.own_facts.get(MentionKind.ROLE)
-            or told.parse_role_letter(role)
+            or mentions.parse_role_letter(role)
             or (role and self.mapper.ask("Uppdrag", role, ROLES))
             or role,
             MentionKind.ORDER: order[0] if order else "",
@@ -381,7 +380,7 @@ class _Reader:
                 if not is_role and _FORMER.search(flat)
                 else ""
             )
-        rest = " ".join(told.list_text_between_mentions(flat, understood))
+        rest = " ".join(mentions.list_text_between_mentions(flat, understood))
         return " ".join(re.findall(r"(?i:\bf\.? ?d\b\.?)|\b[a-zåäö]{5,}", rest))
 
     def _read_unmapped_columns(
@@ -396,7 +395,7 @@ class _Reader:
                 continue
             text = name if comparison_key(cell.text) in _TICKS else cell.text.replace("\n", "\t")
             cell_mentions = find_mentions(text, self.context)
-            rest = comparison_key("".join(told.list_text_between_mentions(text, cell_mentions)))
+            rest = comparison_key("".join(mentions.list_text_between_mentions(text, cell_mentions)))
             for mention in cell_mentions:
                 if mention.about in _CONTACT_KINDS or (mention.about in _SHARED and not rest):
                     yield cell, mention
@@ -407,7 +406,11 @@ class _Reader:
         cell = head.text(line, "name") or head.text(line, Role.REGULAR) or f"{given_name} {family}"
         entry = PersonEntry(facts, dict(self.above), [line.text])
         name_mentions = find_mentions(cell.replace("\n", "\t"), self.context)
-        if all(mention.value != told.VACANT for mention in name_mentions) and given_name and family:
+        if (
+            all(mention.value != mentions.VACANT for mention in name_mentions)
+            and given_name
+            and family
+        ):
             facts[MentionKind.NAME] = f"{family}, {given_name}"
         entry.add_mentions(name_mentions)
         for role in SIDES:  # a column that is ticked
@@ -424,7 +427,7 @@ class _Reader:
         ) and not is_count:
             facts.setdefault(
                 MentionKind.NAME,
-                cell if comparison_key(cell) or MentionKind.EMAIL in facts else told.VACANT,
+                cell if comparison_key(cell) or MentionKind.EMAIL in facts else mentions.VACANT,
             )
             self.entries.append(entry)
 
@@ -523,7 +526,7 @@ class _Reader:
         self, text: str, line_mentions: list[Mention], where: str
     ) -> PersonEntry | None:
         """Create an entry for each person named in a line; return the last one."""
-        gaps = told.list_text_between_mentions(text, line_mentions)
+        gaps = mentions.list_text_between_mentions(text, line_mentions)
         pending_facts, line_entries = dict(self.above), list[PersonEntry]()
         self.above.pop(MentionKind.ORDER, None)
         starts: list[int] = []
@@ -665,7 +668,7 @@ def _merge_duplicate_people(entries: Sequence[PersonEntry]) -> list[PersonEntry]
             and entry.own_facts.keys() & _TERM
         ):
             first.doubts[""] = f"Det står också ”{entry.read[0][:120]}”. Stämmer uppdraget?"
-        elif first is entry or all(roles) or name in {"", told.VACANT} or entry.where:
+        elif first is entry or all(roles) or name in {"", mentions.VACANT} or entry.where:
             merged.append(entry)
         else:
             first.own_facts, first.above = (

@@ -163,7 +163,8 @@ def test_2024_gives_the_printed_totals_and_none_of_the_misprints(
         36,
     ]  # 36 was also printed as 35
     assert [
-        describe_goals_reached(standing.goals)[:6] for standing in year_situation.standings[:4]
+        describe_goals_reached(initiative_year.goals)[:6]
+        for initiative_year in year_situation.initiative_years[:4]
     ] == [
         "3 av 5",
         "7 av 8",
