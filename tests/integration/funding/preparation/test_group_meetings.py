@@ -11,7 +11,7 @@ import pytest
 from app.association.organisation.domain import BodyKind
 from app.association.register import queries as register
 from app.documents.files import services as files
-from app.funding.applications.domain import Stance
+from app.funding.applications.domain import ApplicationState, Stance
 from app.funding.applications.models import GroupMeeting
 from app.funding.preparation import queries
 from app.funding.preparation.domain import Ground
@@ -22,6 +22,7 @@ from app.kernel.database import audit_log
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.queries import agenda
+from tests.factories import board
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_body, create_world
 from tests.integration.funding.preparation.preparing_acts import (
@@ -395,13 +396,16 @@ def test_the_group_reads_its_meetings_and_no_others(client, sign_in, db_session,
         assert client.get(meeting_url(elsewhere, rest)).status_code == 404
 
 
-@pytest.mark.parametrize("answer", ["none", "opinion", "recusal"])
+@pytest.mark.parametrize("answer", ["none", "opinion", "recusal", "on the agenda"])
 def test_every_link_that_a_member_of_the_group_is_offered_opens(
     client, sign_in, db_session, world, meeting, answer
 ):
     application = add_application_to_meeting(db_session, world, meeting)
     if answer == "opinion":
         send_opinion_for_member(db_session, world, application, 0)
+    elif answer == "on the agenda":
+        application.state = ApplicationState.READY_FOR_BOARD
+        board.place_on_agenda(db_session, world, application)
     elif answer == "recusal":
         own = snapshot_opinion(db_session, application, 0)
         opinions.recuse(
