@@ -13,8 +13,9 @@ from app.association.reminders.models import Arrival, Reminder, StoppedReminder
 def map_last_reminder_days(session: Session) -> dict[Key, date]:
     """Return the day of the latest reminder about each thing."""
     key_columns = (Reminder.subject_type, Reminder.subject_id, Reminder.part)
-    rows = session.execute(select(*key_columns, func.max(Reminder.sent_on)).group_by(*key_columns))
-    return {Key(table, row_id, part): day for table, row_id, part, day in rows}
+    last_day = func.max(Reminder.sent_on).label("last_day")
+    rows = session.execute(select(*key_columns, last_day).group_by(*key_columns))
+    return {Key(row.subject_type, row.subject_id, row.part): row.last_day for row in rows}
 
 
 def was_reminded_on(session: Session, key: Key, day: date) -> bool:

@@ -137,7 +137,7 @@ def send_first_summons(tuva):
     tuva.press("Planera sammanträdet", "28 november")
     tuva.link(re.compile("^Kallelse$"), "Granska kallelsen")
     tuva.press(re.compile(r"^Skicka kallelsen till \d+ personer$"))
-    tuva.expect_text("Kallelsen är registrerad.")
+    tuva.expect_text("Kallelsen är registrerad i diariet.")
 
 
 def load_association_with_seven_members(session):

@@ -1,7 +1,10 @@
 """Reminders to those who have not signed the minutes (rule K7)."""
 
+from __future__ import annotations
+
 from datetime import date, datetime
 from functools import partial
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
@@ -10,10 +13,12 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.models import MinutesVersion
 from app.meetings.review import notifications, queries
 from app.meetings.review.domain import WaitingSigner, list_reminder_offsets
 from app.meetings.review.models import ReviewReminder
+
+if TYPE_CHECKING:
+    from app.meetings.minutes.models import MinutesVersion
 
 
 def list_awaited(session: Session, today: date) -> list[Awaited]:

@@ -93,7 +93,9 @@ def templates() -> Environment:
         lstrip_blocks=True,
     )
     environment.filters.update(FILTERS, laid_out=layout_blocks)
-    environment.globals["way"] = lambda *_, **__: ""  # nobody in particular reads these pages
+    environment.globals["url_if_allowed"] = lambda *_, **__: (
+        ""
+    )  # nobody in particular reads these pages
     return environment
 
 

@@ -305,7 +305,8 @@ def test_new_association_sees_first_steps_until_dismissed(
     page = client.get("/oversikt")
     assert "Så kommer ni igång" in page.words
     steps = {a.text: a.get("href") for a in page.tree.iter("a") if a.text}
-    assert "/forbundet/flytta-in" not in steps.values()  # no import is ticked off
+    assert "Registrera styrelsen" in steps
+    assert "Importera styrelsen, protokollen och diariet" not in steps  # nothing was imported
     assert steps["Planera det första sammanträdet"] == "/sammantraden/nytt"
     assert steps["Ange nästa § och nästa diarienummer"] == "/forbundet/nummer"
     assert steps["Ladda upp logotyp och brevmall"] == "/forbundet/brevpapper"
