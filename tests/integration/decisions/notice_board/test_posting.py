@@ -93,7 +93,9 @@ def test_rule_f7_each_board_has_its_own_registered_proof(db_session, world, phys
     assert other.proof.data["underskrift"] == {"namn": "Maj Lindell", "roll": "förbundschef"}
     assert other.proof.data["overklagande_sista_dag"] == "2016-12-12"
     contents = list(
-        db_session.scalars(select(Record.content).where(Record.content.startswith("Bevis")))
+        db_session.scalars(
+            select(Record.content).where(Record.content.startswith("Bevis")).order_by(Record.id)
+        )
     )
     assert contents == [
         "Bevis om anslag §§ 1–8, Digital anslagstavla",
